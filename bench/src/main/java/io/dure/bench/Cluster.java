@@ -27,9 +27,10 @@ final class Cluster implements AutoCloseable {
     KAFKA
   }
 
+  private static final String MOST_HEAP = "-Xmx1G";
   private static final List<String> KAFKA_FLAGS =
       List.of(
-          "-Xmx1G",
+          MOST_HEAP,
           "-Xms1G",
           "-server",
           "-XX:+UseG1GC",
@@ -149,9 +150,11 @@ final class Cluster implements AutoCloseable {
 
   void start(int node) throws IOException {
     var log = folder.resolve("node-" + node + ".log").toFile();
+    var builder = new ProcessBuilder(command(node));
+    builder.environment().putIfAbsent("DURE_JVM_OPTS", MOST_HEAP);
     processes.put(
         node,
-        new ProcessBuilder(command(node))
+        builder
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
             .start());

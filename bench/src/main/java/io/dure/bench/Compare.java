@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,14 +45,15 @@ final class Compare implements Callable<Integer> {
   @Option(
       names = "--what",
       split = ",",
-      defaultValue = "startup,idle,produce,consume,small,latency,partitions,failover,restart",
+      defaultValue =
+          "startup,idle,produce,consume,small,latency,growth,partitions,failover,restart",
       description = "Default ${DEFAULT-VALUE}.")
   List<String> what = List.of();
 
   @Option(
       names = "--only",
       defaultValue = "",
-      description = "Only measurements with this text in their name, such as lz4.")
+      description = "Only measurements whose name has this regular expression, such as lz4.")
   String only = "";
 
   @Option(names = "--short", description = "Everything in few minutes: short loads, little data.")
@@ -69,6 +71,13 @@ final class Compare implements Callable<Integer> {
       description = "Turns that each system has with each load (default ${DEFAULT-VALUE}).")
   int runs = 1;
 
+  @Option(
+      names = "--warm",
+      defaultValue = "8",
+      description =
+          "Seconds for each node of each load that warms a system up (default ${DEFAULT-VALUE}).")
+  int warm = 8;
+
   @Option(names = "--flush", description = "Apache Kafka flushes every message, as Dure does.")
   boolean flush;
 
@@ -82,9 +91,22 @@ final class Compare implements Callable<Integer> {
       description = "Where the brokers' data goes (default: the temporary folder).")
   Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
+  @Option(
+      names = "--flame-graphs",
+      paramLabel = "FOLDER",
+      description = "Profiles brokers and client in the last turn of each load, which slows it.")
+  Optional<Path> flameGraphs = Optional.empty();
+
+  private Optional<Profiler> profiler = Optional.empty();
+
   private static final String REPLICATED = "replicated";
 
-  private record Subject(String name, Cluster cluster, Workloads loads) {}
+  private record Subject(String name, Cluster cluster) {
+    /** For the processes that run now, as some loads start brokers again. */
+    Workloads loads() {
+      return new Workloads(cluster.clients(), cluster.pids());
+    }
+  }
 
   private interface Load {
     Figures run(Subject subject) throws Exception;
@@ -99,6 +121,9 @@ final class Compare implements Callable<Integer> {
       seconds = Math.min(seconds, 2);
     }
     Files.createDirectories(dir);
+    if (flameGraphs.isPresent()) {
+      profiler = Optional.of(new Profiler(flameGraphs.get()));
+    }
     Optional<Tls> security = tls ? Optional.of(Tls.make(dir)) : Optional.empty();
     try {
       for (int count : nodes) {
@@ -143,7 +168,7 @@ final class Compare implements Callable<Integer> {
     cluster.startAll();
     double freshMs = new Workloads(cluster.clients(), List.of()).untilFirstAck(startedNs, "first");
     double freshCpu = ProcStat.cpuSeconds(cluster.pids());
-    var subject = new Subject(name, cluster, new Workloads(cluster.clients(), cluster.pids()));
+    var subject = new Subject(name, cluster);
     if (what.contains("startup")) {
       note(
           subject,
@@ -160,12 +185,17 @@ final class Compare implements Callable<Integer> {
   private void load(List<Subject> subjects) throws Exception {
     for (Subject subject : subjects) {
       // Otherwise the first turns would measure the JIT compilers, also that of the clients.
-      subject.loads().produce("warm-up", 1_024, Math.max(5, seconds), Main.ACKS_ALL);
+      int warmSeconds = brief ? 3 : warm * subject.cluster().nodes();
+      subject.loads().produce("warm-up", 1_024, warmSeconds, Main.ACKS_ALL);
       subject.loads().consume("warm-up");
+      if (!brief) {
+        subject.loads().endToEnd("paced-5000", 6, 5_000, warmSeconds);
+      }
+      sync();
     }
     for (Row row : rows()) {
-      if (what.contains(row.what()) && row.name().contains(only)) {
-        turns(subjects, row.name(), row.load());
+      if (what.contains(row.what()) && Pattern.compile(only).matcher(row.name()).find()) {
+        turns(subjects, row);
       }
     }
   }
@@ -174,16 +204,7 @@ final class Compare implements Callable<Integer> {
 
   private List<Row> rows() {
     var rows = new ArrayList<Row>();
-    produce(rows, "kb", 1_024, "1 KB, acks=all", Main.ACKS_ALL);
-    produce(rows, "kb-one", 1_024, "1 KB, acks=1", Map.of("acks", "1"));
-    produce(rows, "kb-big", 1_024, "1 KB, acks=all, 128 KiB batches", LARGE_BATCHES);
-    produce(rows, "small", 100, "100 B, acks=all", Main.ACKS_ALL);
-    produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
-    produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
-    rows.add(new Row("consume", "consume 1 KB", each -> each.loads().consume("warm-up")));
-    if (what.contains("produce") && only.isEmpty()) {
-      rows.add(new Row("consume", "consume 100 B", each -> each.loads().consume("small")));
-    }
+    // Latencies come first: the machine has work with what the large loads leave.
     for (int producers : new int[] {50, 500}) {
       rows.add(
           new Row(
@@ -203,6 +224,24 @@ final class Compare implements Callable<Integer> {
             "latency",
             "end to end, 5000/s to 300 partitions",
             each -> each.loads().endToEnd("paced-300", 300, 5_000, seconds)));
+    produce(rows, "kb", 1_024, "1 KB, acks=all", Main.ACKS_ALL);
+    produce(rows, "kb-one", 1_024, "1 KB, acks=1", Map.of("acks", "1"));
+    produce(rows, "kb-big", 1_024, "1 KB, acks=all, 128 KiB batches", LARGE_BATCHES);
+    produce(rows, "small", 100, "100 B, acks=all", Main.ACKS_ALL);
+    produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
+    produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
+    rows.add(new Row("consume", "consume 1 KB", each -> each.loads().consume("warm-up")));
+    if (what.contains("produce") && only.isEmpty()) {
+      rows.add(new Row("consume", "consume 100 B", each -> each.loads().consume("small")));
+    }
+    for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
+      rows.add(
+          new Row(
+              "growth",
+              "requests to " + count + " partitions in turn",
+              each ->
+                  new ManyPartitions(each.cluster()).requests(count, brief ? 10_000 : 300_000)));
+    }
     for (int count : brief ? new int[] {500} : new int[] {1_000, 10_000}) {
       rows.add(
           new Row(
@@ -210,6 +249,8 @@ final class Compare implements Callable<Integer> {
               count + " partitions",
               each -> new ManyPartitions(each.cluster()).measure(count)));
     }
+    // Prepared requests are sent without TLS.
+    rows.removeIf(row -> tls && row.what().equals("growth"));
     return rows;
   }
 
@@ -225,16 +266,37 @@ final class Compare implements Callable<Integer> {
   /**
    * Who begins changes, so that nobody always comes after the same other one. What a system leaves
    * in the page cache is written to the disk before the next turn, so that no other one waits for
-   * it; and the memory for a turn is there before it begins.
+   * it.
    */
-  private void turns(List<Subject> subjects, String name, Load load) throws Exception {
-    for (int run = 0; run < runs; run++) {
+  private void turns(List<Subject> subjects, Row row) throws Exception {
+    // Making and deleting thousands of partitions takes Apache Kafka minutes.
+    int turns = row.what().equals("growth") || row.what().equals("partitions") ? 1 : runs;
+    for (int run = 0; run < turns; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
-        FreeMemory.fetch();
-        note(subject, name, load.run(subject));
-        new ProcessBuilder("sync").start().waitFor();
+        if (row.what().equals("produce") && !brief) {
+          FreeMemory.fetch();
+        }
+        boolean profiled = profiler.isPresent() && run == turns - 1;
+        note(subject, row.name(), profiled ? profile(subject, row) : row.load().run(subject));
+        sync();
       }
     }
+  }
+
+  private static void sync() throws IOException, InterruptedException {
+    new ProcessBuilder("sync").start().waitFor();
+  }
+
+  private Figures profile(Subject subject, Row row) throws Exception {
+    String title = subject.name() + " " + subject.cluster().nodes() + " " + row.name();
+    List<Long> brokers = subject.cluster().pids();
+    List<Long> client = List.of(ProcessHandle.current().pid());
+    profiler.orElseThrow().start(brokers);
+    profiler.orElseThrow().start(client);
+    Figures figures = row.load().run(subject);
+    profiler.orElseThrow().stop(client, title + " client");
+    profiler.orElseThrow().stop(brokers, title);
+    return figures;
   }
 
   private void end(Subject subject) throws Exception {

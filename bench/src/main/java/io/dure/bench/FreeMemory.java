@@ -7,10 +7,12 @@ import java.nio.file.Path;
 
 /**
  * A virtual machine may give memory that it does not use back to its host. The first program that
- * uses it again waits for it, up to 2 s per GiB, and whose turn that is depends on chance.
+ * uses it again waits for it, up to 2 s per GiB, and whose turn that is depends on chance. Giving
+ * it back may hold the disk up for 100 ms at a time, so this is only for loads that fill the page
+ * cache.
  */
 final class FreeMemory {
-  private static final long MOST_BYTES = 5L << 29;
+  private static final long MOST_BYTES = 3L << 29;
   private static final int SHARE = 3;
 
   private FreeMemory() {}

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /** What a topic with many partitions costs. */
 final class ManyPartitions {
   private static final int PATIENCE_MS = 600_000;
+  private static final int PRODUCERS = 50;
 
   /** Until what the creation has left to do is done; then as long again is measured. */
   private static final int IDLE_MS = 10_000;
@@ -56,17 +57,42 @@ final class ManyPartitions {
             .put("idle CPU % each", idle)
             .put("resident MB more each", resident - before);
     if (cluster.nodes() > 1) {
-      figures.put("written to after a death ms", failover(topic));
+      failover(topic, figures);
     }
+    delete(topic);
+    return figures;
+  }
+
+  /**
+   * What a small request costs while all partitions of a topic are written to. The requests are
+   * prepared ones, as the Java producer's own work grows with the number of partitions.
+   */
+  Figures requests(int partitions, long requests) throws Exception {
+    String topic = "written-" + partitions;
+    clients.createTopic(topic, partitions);
+    var loads = new RawLoads(cluster.bootstrap(), 0);
+    loads.small(topic, PRODUCERS, 100, requests / 2);
+    double cpu = ProcStat.cpuSeconds(cluster.pids());
+    long startedNs = System.nanoTime();
+    long done = loads.small(topic, PRODUCERS, 100, requests).requests();
+    var figures =
+        new Figures()
+            .put("requests/s", done * 1e9 / (System.nanoTime() - startedNs))
+            .put(
+                "brokers CPU us/request", (ProcStat.cpuSeconds(cluster.pids()) - cpu) * 1e6 / done);
+    delete(topic);
+    return figures;
+  }
+
+  private void delete(String topic) throws ExecutionException, InterruptedException {
     try (Admin admin =
         clients.admin(Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, PATIENCE_MS))) {
       admin.deleteTopics(List.of(topic)).all().get();
     }
-    return figures;
   }
 
   /** How long it takes until each partition that a killed broker led has acknowledged a record. */
-  private double failover(String topic) throws Exception {
+  private void failover(String topic, Figures figures) throws Exception {
     Map<Integer, List<Integer>> led = clients.ledPartitions(topic);
     int victim = led.keySet().iterator().next();
     try (var producer = clients.producer(PATIENT)) {
@@ -77,10 +103,12 @@ final class ManyPartitions {
       cluster.kill(victim);
       long killedNs = System.nanoTime();
       writeToEach(producer, topic, led.get(victim));
-      return (System.nanoTime() - killedNs) / 1e6;
+      figures.put("written to after a death ms", (System.nanoTime() - killedNs) / 1e6);
     } finally {
+      long startedNs = System.nanoTime();
       cluster.start(victim);
       clients.awaitReplicas(topic);
+      figures.put("in sync after its start ms", (System.nanoTime() - startedNs) / 1e6);
     }
   }
 

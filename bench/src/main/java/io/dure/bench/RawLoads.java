@@ -25,6 +25,7 @@ import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Loads of a fixed amount of work: the same requests in the same number whoever else uses the
@@ -65,6 +66,9 @@ final class RawLoads {
     final long valueBytes;
     private final List<ByteBuffer> batches = new ArrayList<>();
     private int sequence;
+    private int partitionAt;
+    private List<Integer> inTurn = List.of();
+    private int turn;
     int inFlight;
 
     Lane(Node broker, String topic, List<Integer> partitions, int records, int sizeBytes)
@@ -96,6 +100,7 @@ final class RawLoads {
           at++;
         }
         batches.add(frame.slice(at, bytes.remaining()));
+        partitionAt = at - ByteUtils.sizeOfUnsignedVarint(bytes.remaining() + 1) - Integer.BYTES;
         at += bytes.remaining();
       }
     }
@@ -117,6 +122,12 @@ final class RawLoads {
       }
     }
 
+    /** Has a request with one batch go to these partitions in turn. */
+    Lane inTurn(List<Integer> partitions) {
+      inTurn = partitions;
+      return this;
+    }
+
     void send() throws IOException {
       for (ByteBuffer batch : batches) {
         batch.putInt(SEQUENCE_AT, sequence);
@@ -124,7 +135,13 @@ final class RawLoads {
         crc.update(batch.slice(CRC_FROM, batch.remaining() - CRC_FROM));
         batch.putInt(CRC_AT, (int) crc.getValue());
       }
-      sequence = (int) (((long) sequence + records) & Integer.MAX_VALUE);
+      if (!inTurn.isEmpty()) {
+        frame.putInt(partitionAt, inTurn.get(turn));
+        turn = (turn + 1) % inTurn.size();
+      }
+      if (turn == 0) {
+        sequence = (int) (((long) sequence + records) & Integer.MAX_VALUE);
+      }
       wire.send(frame);
       inFlight++;
     }
@@ -200,19 +217,25 @@ final class RawLoads {
     }
   }
 
-  /** So many producers, each with one record of so many bytes on its way. */
+  /**
+   * So many producers, each with one record of so many bytes on its way, to each of its share of
+   * the partitions in turn.
+   */
   Done small(String topic, int producers, int sizeBytes, long requests)
       throws IOException, ExecutionException, InterruptedException {
     List<Lane> lanes = new ArrayList<>();
     try {
-      Map<Node, List<Integer>> leaders = leaders(topic);
+      var leaders = List.copyOf(leaders(topic).entrySet());
+      int perBroker = Math.max(1, producers / leaders.size());
       for (int i = 0; i < producers; i++) {
-        int partition = i % PARTITIONS;
-        for (Map.Entry<Node, List<Integer>> each : leaders.entrySet()) {
-          if (each.getValue().contains(partition)) {
-            lanes.add(new Lane(each.getKey(), topic, List.of(partition), 1, sizeBytes));
-          }
+        Map.Entry<Node, List<Integer>> leader = leaders.get(i % leaders.size());
+        List<Integer> led = leader.getValue();
+        List<Integer> share = new ArrayList<>();
+        for (int at = i / leaders.size() % led.size(); at < led.size(); at += perBroker) {
+          share.add(led.get(at));
         }
+        lanes.add(
+            new Lane(leader.getKey(), topic, share.subList(0, 1), 1, sizeBytes).inTurn(share));
       }
       for (Lane lane : lanes) {
         lane.send();
