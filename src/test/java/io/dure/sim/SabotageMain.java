@@ -10,16 +10,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /**
  * Removes one safety rule at a time and checks that the simulator notices. Each {@code
- * sabotage/*.patch} for the cores, and each in the folder of another {@link Level}, is applied to a
- * copy of the sources, which is compiled and run seed by seed until an invariant is violated. Fails
- * if a patch does not apply or no seed finds the violation: then the simulator does not test that
- * rule any more.
+ * sabotage/*.patch} for the cores, and each in the folder of another {@link Level}, is applied to
+ * copies of the files that it changes. These are compiled, and run in place of the built classes
+ * seed by seed until an invariant is violated. Fails if a patch does not apply or no seed finds the
+ * violation: then the simulator does not test that rule any more.
  *
  * <p>{@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}; the root
  * of the project is {@code -Ddure.root}, or the current folder.
@@ -28,37 +27,26 @@ public final class SabotageMain {
   private static final int SEEDS = 20_000;
   private static final int NODE_SEEDS = 1_000;
   private static final int TXN_SEEDS = 8_000;
-  private static final List<Path> PROBES =
-      List.of(
-          Path.of("src/test/java/io/dure/runtime/partition/NodeProbe.java"),
-          Path.of("src/test/java/io/dure/runtime/storage/JournalProbe.java"));
+  private static final String PATCHED = "+++ b/";
 
   /**
    * The simulation that a patch is tested with. Patches for the cores are directly in {@code
    * sabotage}.
    */
   private enum Level {
-    CORES(
-        "sabotage",
-        "io.dure.sim.core.CoreSimulation",
-        List.of("base", "log", "security", "metadata", "replication", "quorum")),
-    OFFSETS("offsets", "io.dure.broker.group.TxnOffsetsSimulation", List.of("")), // all packages
-    GROUPS(
-        "groups",
-        "io.dure.sim.group.GroupSimulation",
-        List.of("base", "log", "wire", "security", "metadata", "group")),
-    COMPACTION("compaction", "io.dure.sim.compaction.CompactionSimulation", List.of("base", "log")),
-    TXN("txn", "io.dure.sim.txn.TxnSimulation", List.of("base", "log", "wire", "txn")),
-    NODES("nodes", "io.dure.sim.node.NodeSimulation", List.of(""));
+    CORES("sabotage", "io.dure.sim.core.CoreSimulation"),
+    OFFSETS("offsets", "io.dure.broker.group.TxnOffsetsSimulation"),
+    GROUPS("groups", "io.dure.sim.group.GroupSimulation"),
+    COMPACTION("compaction", "io.dure.sim.compaction.CompactionSimulation"),
+    TXN("txn", "io.dure.sim.txn.TxnSimulation"),
+    NODES("nodes", "io.dure.sim.node.NodeSimulation");
 
     private final String folder;
     private final String entry;
-    private final List<String> rooms;
 
-    Level(String folder, String entry, List<String> rooms) {
+    Level(String folder, String entry) {
       this.folder = folder;
       this.entry = entry;
-      this.rooms = rooms;
     }
 
     /** True if {@code name} is this level, or empty, which selects all levels. */
@@ -130,23 +118,12 @@ public final class SabotageMain {
     Path work = Files.createTempDirectory("dure-sabotage");
     try {
       Level level = Level.of(patch);
-      for (String room : level.rooms) {
-        copy(root, work, Path.of("src/main/java/io/dure", room));
-      }
-      copy(root, work, Path.of("src/test/java/io/dure/sim"));
-      if (level != Level.CORES) {
-        for (Path probe : PROBES) {
-          copy(root, work, probe);
-        }
-      }
-      if (level == Level.OFFSETS) {
-        copy(root, work, Path.of("src/test/java/io/dure/broker"));
-      }
+      List<Path> sources = copyPatched(root, work, patch);
       String refused = apply(work, patch);
       if (!refused.isEmpty()) {
         return "DOES NOT APPLY: " + refused;
       }
-      String errors = compile(work, level);
+      String errors = compile(work, sources);
       if (!errors.isEmpty()) {
         return "DOES NOT COMPILE: " + errors;
       }
@@ -163,14 +140,17 @@ public final class SabotageMain {
     }
   }
 
-  private static void copy(Path root, Path work, Path folder) throws IOException {
-    try (Stream<Path> files = Files.walk(root.resolve(folder))) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Path target = work.resolve(root.relativize(file));
-        Files.createDirectories(target.getParent());
-        Files.copy(file, target);
+  /** Copies the files that the patch changes, and returns the copies. */
+  private static List<Path> copyPatched(Path root, Path work, Path patch) throws IOException {
+    List<Path> copies = new ArrayList<>();
+    for (String line : Files.readAllLines(patch)) {
+      if (line.startsWith(PATCHED)) {
+        String name = line.substring(PATCHED.length()).strip();
+        Files.createDirectories(work.resolve(name).getParent());
+        copies.add(Files.copy(root.resolve(name), work.resolve(name)));
       }
     }
+    return copies;
   }
 
   /**
@@ -188,51 +168,23 @@ public final class SabotageMain {
     return process.waitFor() == 0 ? "" : said.lines().findFirst().orElse("git apply failed");
   }
 
-  /**
-   * Compiles the simulation of the level and only what it needs, from the sources in {@code work}.
-   */
-  private static String compile(Path work, Level level) throws IOException {
+  /** Compiles the patched files against the built classes. Returns the first error, if any. */
+  private static String compile(Path work, List<Path> sources) throws IOException {
     var said = new StringWriter();
-    Path sources = work.resolve("src");
-    Files.createDirectories(work.resolve("classes"));
+    Path classes = Files.createDirectories(work.resolve("classes"));
     var compiler = ToolProvider.getSystemJavaCompiler();
     try (var files = compiler.getStandardFileManager(null, null, null)) {
-      List<String> options =
-          List.of(
-              "-proc:none",
-              "-nowarn",
-              "-implicit:class",
-              "-d",
-              work.resolve("classes").toString(),
-              "-classpath",
-              libraries(),
-              "-sourcepath",
-              sources.resolve("main/java") + ":" + sources.resolve("test/java"));
-      var entry =
-          files.getJavaFileObjects(
-              sources.resolve("test/java").resolve(level.entry.replace('.', '/') + ".java"));
-      boolean done = compiler.getTask(said, files, null, options, null, entry).call();
+      List<String> options = List.of("-proc:none", "-nowarn", "-d", classes.toString());
+      var patched = files.getJavaFileObjectsFromPaths(sources);
+      boolean done = compiler.getTask(said, files, null, options, null, patched).call();
       return done ? "" : said.toString().lines().findFirst().orElse("no reason given");
     }
   }
 
-  /** The class path without Dure's classes. */
-  private static String libraries() {
-    return Stream.of(System.getProperty("java.class.path").split(":"))
-        .filter(each -> each.endsWith(".jar"))
-        .collect(Collectors.joining(":"));
-  }
-
   private static String firstViolation(Path classes, Level level, int seeds) throws Exception {
     List<URL> where = new ArrayList<>(List.of(classes.toUri().toURL()));
-    if (level != Level.CORES) {
-      for (String jar : libraries().split(":")) {
-        where.add(Path.of(jar).toUri().toURL());
-      }
-      URL quiet = SabotageMain.class.getResource("/logback-test.xml");
-      if (quiet != null) {
-        Files.copy(Path.of(quiet.toURI()), classes.resolve("logback-test.xml"));
-      }
+    for (String each : System.getProperty("java.class.path").split(":")) {
+      where.add(Path.of(each).toUri().toURL());
     }
     try (var loader =
         new URLClassLoader(where.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {

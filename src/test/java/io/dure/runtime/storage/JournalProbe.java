@@ -6,7 +6,9 @@ import io.dure.runtime.storage.JournalGroup.Found;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
@@ -14,21 +16,26 @@ import java.util.regex.Pattern;
 
 /** Reads a journal without the node that has it. */
 public final class JournalProbe {
-  private JournalProbe() {}
+  private static final Pattern MARK = Pattern.compile("\njournal ([0-9]{1,18}) ");
+
+  private record Decoded(ByteBuffer bytes, Found.Whole found) {}
+
+  /** Groups by their checksum and size. The simulator asks for the same ones after each commit. */
+  private final Map<Long, Decoded> decoded = new HashMap<>();
 
   /**
    * The batches that count for a log.
    *
    * @param files the content of a file of the data folder by its name
    */
-  public static List<ByteBuffer> batches(
+  public List<ByteBuffer> batches(
       Function<String, Optional<ByteBuffer>> files, PartitionId partition, String folder) {
     String mark =
         files
             .apply(folder + "/unflushed")
             .map(bytes -> StandardCharsets.UTF_8.decode(bytes.duplicate()).toString())
             .orElse("");
-    Matcher number = Pattern.compile("\njournal ([0-9]{1,18}) ").matcher(mark);
+    Matcher number = MARK.matcher(mark);
     if (!number.find()) {
       return List.of();
     }
@@ -42,12 +49,10 @@ public final class JournalProbe {
     return found;
   }
 
-  private static void read(
-      ByteBuffer bytes, PartitionId partition, long mark, List<ByteBuffer> found) {
-    long at = 0;
+  private void read(ByteBuffer bytes, PartitionId partition, long mark, List<ByteBuffer> found) {
+    int at = 0;
     long number = bytes.getLong(0);
-    while (JournalGroup.read(reader(bytes), at, number)
-        instanceof Found.Whole(JournalGroup group)) {
+    while (group(bytes, at, number) instanceof Found.Whole(JournalGroup group)) {
       for (Entry entry : group.entries()) {
         if (entry.partition().equals(partition) && entry.mark() == mark) {
           found.addAll(entry.batches());
@@ -56,6 +61,27 @@ public final class JournalProbe {
       at += group.blockBytes();
       number++;
     }
+  }
+
+  private Found group(ByteBuffer file, int at, long number) {
+    if (at + 2 * Long.BYTES > file.limit() || file.getLong(at) != number) {
+      return new Found.None();
+    }
+    long key = file.getLong(at + Long.BYTES);
+    Decoded known = decoded.get(key);
+    if (known != null && known.bytes().equals(bytesOf(known.found(), file, at))) {
+      return known.found();
+    }
+    Found found = JournalGroup.read(reader(file), at, number);
+    if (found instanceof Found.Whole whole) {
+      ByteBuffer bytes = bytesOf(whole, file, at);
+      decoded.put(key, new Decoded(ByteBuffer.allocate(bytes.limit()).put(bytes).flip(), whole));
+    }
+    return found;
+  }
+
+  private static ByteBuffer bytesOf(Found.Whole found, ByteBuffer file, int at) {
+    return file.slice(at, Math.min(found.group().blockBytes(), file.limit() - at));
   }
 
   private static JournalGroup.Bytes reader(ByteBuffer bytes) {

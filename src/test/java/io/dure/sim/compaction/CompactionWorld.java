@@ -18,9 +18,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -34,6 +36,7 @@ import java.util.TreeMap;
  *       gap;
  *   <li>no record is missing that compaction must keep: one that was not committed, or whose
  *       transaction was open, when the compaction began, or that is younger than the minimum lag;
+ *   <li>a marker stays for as long as a tombstone, so that those who lag get it;
  *   <li>a producer that repeats a batch that may not have been answered is recognized.
  * </ul>
  */
@@ -56,6 +59,10 @@ final class CompactionWorld {
   private final List<Copy> copies = new ArrayList<>();
   private final Model model = new Model();
   private final Map<String, String> readerValues = new HashMap<>();
+
+  /** When the marker at an offset was appended. */
+  private final Map<Long, Long> markedMs = new HashMap<>();
+
   private Copy leader;
   private int epoch = 1;
   private long highWatermark;
@@ -196,6 +203,7 @@ final class CompactionWorld {
     short producerEpoch = (short) (model.epochOf(producer) + (ownEpoch(producer) ? 1 : 0));
     var marker =
         new TxnMarker(producer, producerEpoch, 1, commit, (short) (ownEpoch(producer) ? 2 : 1));
+    markedMs.put(leader.end(), nowMs);
     append(
         ControlBatch.of(marker, nowMs),
         new Batch(0, 0, producer, producerEpoch, -1, true, Optional.of(marker), List.of()));
@@ -451,11 +459,14 @@ final class CompactionWorld {
 
   private void lookAtRecords(Copy copy) {
     Map<Long, Item> found = new HashMap<>();
+    Set<Long> markers = new HashSet<>();
     copy.scan(
         0,
         copy.end(),
         record -> {
-          if (record.marker().isEmpty()) {
+          if (record.marker().isPresent()) {
+            markers.add(record.offset());
+          } else {
             found.put(
                 record.offset(),
                 new Item(
@@ -465,6 +476,12 @@ final class CompactionWorld {
           }
         });
     for (Batch batch : model.batches()) {
+      boolean young =
+          batch.marker().isPresent() && nowMs < markedMs.get(batch.from()) + TOMBSTONE_MS;
+      if (young && batch.end() <= copy.end() && !markers.contains(batch.from())) {
+        throw new Violation(
+            "%s has dropped the marker at %d early".formatted(copy.name, batch.from()));
+      }
       for (int i = 0; i < batch.items().size(); i++) {
         long offset = batch.from() + i;
         Item item = batch.items().get(i);

@@ -11,6 +11,7 @@ import io.dure.metadata.VotingSet;
 import io.dure.replication.Appointment;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaState;
+import io.dure.sim.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,8 +38,10 @@ final class Appointer {
 
   /**
    * @param seen the version of the image that the node had when it answered
+   * @param deletions how many copies the node had deleted by then; only for the invariant
    */
-  record FenceAnswered(Incarnation incarnation, long seen, int epoch, int joinedEpoch, long end) {}
+  record FenceAnswered(
+      Incarnation incarnation, long seen, int epoch, int joinedEpoch, long end, int deletions) {}
 
   /** Repeats any earlier appointment, out of order. */
   record AppointmentTold(Appointment appointment) {}
@@ -244,6 +247,11 @@ final class Appointer {
       return;
     }
     elections.remove(election);
+    for (NodeId node : valid(election)) {
+      if (election.answers().get(node).deletions() != world.node(node).deletions()) {
+        throw new Violation("an election counts a copy that " + node + " has deleted");
+      }
+    }
     if (election.epoch() <= partition().epoch()) {
       return;
     }
@@ -393,12 +401,22 @@ final class Appointer {
 
   /** Sends the node's answer to a fence that is durable. */
   void answerOf(SimNode node, ReplicaEffect.AnswerFence answer, long seen) {
+    if (((ReplicaState) node.durableState()).epoch() < answer.epoch()) {
+      throw new Violation(
+          "%s tells %s while its disk has %s".formatted(node.id(), answer, node.durableState()));
+    }
     Incarnation incarnation =
         world.life(node) == lives.getOrDefault(node.id(), 0) && registered.containsKey(node.id())
             ? registered.get(node.id()).incarnation()
             : Incarnation.NONE;
     node.send(
         ID,
-        new FenceAnswered(incarnation, seen, answer.epoch(), answer.joinedEpoch(), answer.end()));
+        new FenceAnswered(
+            incarnation,
+            seen,
+            answer.epoch(),
+            answer.joinedEpoch(),
+            answer.end(),
+            node.deletions()));
   }
 }

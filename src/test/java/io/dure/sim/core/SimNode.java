@@ -31,6 +31,7 @@ final class SimNode {
   private final Queue<Runnable> backlog = new ArrayDeque<>();
   private final List<Object> unflushedStates = new ArrayList<>();
   private Object durableState;
+  private int deletions;
   private Brain brain;
   private int life;
   private boolean running;
@@ -169,6 +170,11 @@ final class SimNode {
     if (world.committedIn(log.durable()) >= world.committedIn(lost)) {
       lost = log.durable();
     }
+  }
+
+  /** How often the node has deleted its replica. */
+  int deletions() {
+    return deletions;
   }
 
   Object durableState() {
@@ -366,6 +372,7 @@ final class SimNode {
 
   /** Deletes the log. Until that is flushed, a power cut may restore it. */
   void deleteLog() {
+    deletions++;
     say(() -> "deletes its copy");
     copy++;
     log.delete();

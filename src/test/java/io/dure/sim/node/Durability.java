@@ -27,6 +27,7 @@ final class Durability {
   private final Set<PartitionId> inMemory = new HashSet<>();
 
   private final Map<NodeId, SimDisk> disks;
+  private final JournalProbe journals = new JournalProbe();
   private final Map<PartitionId, Home> homes = new HashMap<>();
   private final Set<PartitionId> doomed = new HashSet<>();
   private final Map<PartitionId, Long> starts = new HashMap<>();
@@ -153,31 +154,31 @@ final class Durability {
                 .formatted(base, home.folder, holders, home.quorum));
   }
 
+  /** Looks no further once a quorum is found. */
   private List<Integer> holders(PartitionId partition, Home home, Predicate<Segments> holds) {
     List<Integer> holders = new ArrayList<>();
-    disks
-        .keySet()
-        .forEach(node -> {
-          if (holds.test(segments(node, partition, home.folder))
+    for (NodeId node : disks.keySet()) {
+      if (holders.size() < home.quorum
+          && (holds.test(segments(node, partition, home.folder))
               || heldBefore(node, partition).stream()
-                  .anyMatch(copy -> holds.test(segments(copy, partition, home.folder)))) {
-            holders.add(node.value());
-          }
-        });
+                  .anyMatch(copy -> holds.test(segments(copy, partition, home.folder))))) {
+        holders.add(node.value());
+      }
+    }
     return holders;
   }
 
   private Segments segments(NodeId node, PartitionId partition, String folder) {
     return Segments.in(
         files(node, partition, folder),
-        () -> JournalProbe.batches(disks.get(node)::durableFile, partition, folder));
+        () -> journals.batches(disks.get(node)::durableFile, partition, folder));
   }
 
-  private static Segments segments(DiskCopy copy, PartitionId partition, String folder) {
+  private Segments segments(DiskCopy copy, PartitionId partition, String folder) {
     return Segments.in(
         copy.filesIn(folder),
         () ->
-            JournalProbe.batches(
+            journals.batches(
                 name -> Optional.ofNullable(copy.files().get(name)).map(ByteBuffer::wrap),
                 partition,
                 folder));
