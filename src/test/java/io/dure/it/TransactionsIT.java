@@ -32,6 +32,7 @@ import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -161,9 +162,14 @@ class TransactionsIT {
       assertThat(ongoing.state()).isEqualTo(TransactionState.ONGOING);
       assertThat(ongoing.topicPartitions()).containsExactly(new TopicPartition("seen", 1));
       assertThat(ongoing.transactionTimeoutMs()).isEqualTo(60_000);
-      assertThat(admin.listTransactions().all().get())
-          .anyMatch(each ->
-              each.transactionalId().equals("seen-id") && each.state() == TransactionState.ONGOING);
+      // Each broker lists by itself, and coordinators may be returning to one that a test has
+      // killed.
+      Awaitility.await()
+          .untilAsserted(() ->
+              assertThat(admin.listTransactions().all().get())
+                  .anyMatch(each ->
+                      each.transactionalId().equals("seen-id")
+                          && each.state() == TransactionState.ONGOING));
       producer.abortTransaction();
     }
   }
