@@ -90,7 +90,9 @@ maven() {
 readonly COMMON_FLAGS=(-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:-UsePerfData --enable-native-access=ALL-UNNAMED)
 # A broker keeps its records in the page cache, not on the heap. Its time goes to the kernel, its code is wide and runs little of each:
 # with the JVM's own 325 bytes, inlining makes the compiler work for seconds on what it then hardly needs (docs/performance.md).
-readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:+ExitOnOutOfMemoryError)
+# Its objects last for a request or for good: the JVM would copy the latter in 15 collections, 10 ms each time.
+readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:MaxTenuringThreshold=1
+  -XX:+ExitOnOutOfMemoryError)
 # A command is over in a quarter of a second, of which it would spend a tenth on getting its memory in small pages.
 # Nor is there time to compile all that was worth it in the training run.
 readonly COMMAND_FLAGS=("${COMMON_FLAGS[@]}" -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages

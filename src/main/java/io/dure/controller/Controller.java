@@ -160,9 +160,11 @@ public final class Controller {
         active.partitionElections.onLost(active.liveness.tick());
         active.inSync.tick();
         active.partitionElections.tick();
-        active.votingSetChanges.tick();
-        active.preferredLeaderElection.tick();
-        active.balancerExecutor.tick();
+        if (!active.partitionElections.isFailingOver()) {
+          active.votingSetChanges.tick();
+          active.preferredLeaderElection.tick();
+          active.balancerExecutor.tick();
+        }
       }
     }
   }

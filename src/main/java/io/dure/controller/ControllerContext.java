@@ -173,9 +173,16 @@ final class ControllerContext {
    * replicas.
    */
   VotingSet votingSet(Map<String, String> topicConfigs, List<NodeId> replicas) {
-    int minInSync = inForce(topicConfigs).intValue(TopicSettings.MIN_INSYNC_REPLICAS);
+    return votingSet(minInSync(topicConfigs), replicas);
+  }
+
+  static VotingSet votingSet(int minInSync, List<NodeId> replicas) {
     int majority = replicas.size() / 2 + 1;
     return new VotingSet(replicas, Math.min(replicas.size(), Math.max(majority, minInSync)));
+  }
+
+  int minInSync(Map<String, String> topicConfigs) {
+    return inForce(topicConfigs).intValue(TopicSettings.MIN_INSYNC_REPLICAS);
   }
 
   /** The settings in force for a topic with these settings of its own. */

@@ -42,6 +42,9 @@ final class PartitionElections {
    */
   private static final int CHECKS_PER_TICK = 100;
 
+  /** A failover is taken to last a millisecond for each partition, and at most so long. */
+  private static final long LONGEST_FAILOVER_MS = 3_000;
+
   private final ControllerContext context;
   private final StaleFenceProbes probes;
   private final Map<PartitionId, PartitionElection> open = new LinkedHashMap<>();
@@ -50,6 +53,7 @@ final class PartitionElections {
   private final ArrayDeque<PartitionId> unchecked = new ArrayDeque<>();
 
   private int checksPerTick;
+  private long failoverEndsMs = Long.MIN_VALUE;
 
   PartitionElections(ControllerContext context) {
     this.context = context;
@@ -266,6 +270,14 @@ final class PartitionElections {
     }
   }
 
+  /**
+   * Whether many partitions have just lost their leaders. Work that reads all partitions and can
+   * wait would delay their producers.
+   */
+  boolean isFailingOver() {
+    return context.nowMs() < failoverEndsMs;
+  }
+
   boolean isOpen(PartitionId partition) {
     return open.containsKey(partition);
   }
@@ -366,8 +378,10 @@ final class PartitionElections {
       }
     }
     context.flush();
-    checkNext();
-    probes.tick(open.keySet());
+    if (!isFailingOver()) {
+      checkNext();
+      probes.tick(open.keySet());
+    }
   }
 
   /**
@@ -395,6 +409,8 @@ final class PartitionElections {
           .ifPresent(records -> records.forEach(context::note));
     } else {
       start(partition, partition.epoch() + 1, false);
+      long nowMs = context.nowMs();
+      failoverEndsMs = Math.clamp(failoverEndsMs + 1, nowMs, nowMs + LONGEST_FAILOVER_MS);
     }
     return true;
   }

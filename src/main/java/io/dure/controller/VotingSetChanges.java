@@ -68,14 +68,14 @@ final class VotingSetChanges {
         .image()
         .topic(partition.id().topic())
         .filter(_ -> partition.earlier().isEmpty())
-        .map(topic -> wanted(context, topic, partition))
+        .map(topic -> wanted(context, context.minInSync(topic.configs()), partition))
         .orElse(partition.votingSet());
   }
 
   private static VotingSet wanted(
-      ControllerContext context, TopicImage topic, PartitionImage partition) {
+      ControllerContext context, int minInSync, PartitionImage partition) {
     var replicas = targetIsReady(context, partition) ? partition.target() : partition.replicas();
-    return context.votingSet(topic.configs(), replicas);
+    return ControllerContext.votingSet(minInSync, replicas);
   }
 
   /**
@@ -101,8 +101,9 @@ final class VotingSetChanges {
     List<PartitionImage> gathered = new ArrayList<>();
     int urgent = 0;
     for (TopicImage topic : context.image().topics()) {
+      int minInSync = context.minInSync(topic.configs());
       for (PartitionImage partition : topic.partitions()) {
-        if (isSettled(topic, partition)) {
+        if (isSettled(minInSync, partition)) {
           attempts.remove(partition.id());
           continue;
         }
@@ -145,10 +146,10 @@ final class VotingSetChanges {
   }
 
   /** Whether the partition has nothing to change before the image changes. */
-  private boolean isSettled(TopicImage topic, PartitionImage partition) {
+  private boolean isSettled(int minInSync, PartitionImage partition) {
     return partition.epoch() < 0
         || !partition.earlier().isEmpty()
-        || wanted(context, topic, partition).equals(partition.votingSet());
+        || wanted(context, minInSync, partition).equals(partition.votingSet());
   }
 
   private boolean isDue(PartitionImage partition) {

@@ -250,7 +250,7 @@ public final class PartitionLog implements AutoCloseable {
     ByteBuffer bytes = span.bytes();
     Segment active = segmentFor(span);
     int position = active.sizeBytes();
-    active.append(bytes, body.settings(), !points.isBusy());
+    active.append(bytes, body.settings());
     body.history(extended(body.history(), span));
     int at = bytes.position();
     while (at < bytes.limit()) {

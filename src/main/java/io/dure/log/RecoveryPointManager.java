@@ -15,12 +15,6 @@ import java.util.Optional;
  * loop.
  */
 final class RecoveryPointManager {
-  /**
-   * From this many unflushed bytes on, the duration of a flush depends on their number. Zeros
-   * written ahead would double it, so none are written.
-   */
-  private static final int BUSY_BYTES = 128 << 10;
-
   private static final int DURABLE_CHECKPOINT_EVERY = 16;
 
   private final LogState body;
@@ -31,8 +25,6 @@ final class RecoveryPointManager {
   private boolean startPending;
   private int sinceDurable;
   private long appendedSince;
-  private long appendedSinceFlush;
-  private long inLastFlush;
   private boolean wanted;
   private List<DiskFile> flushAlso = new ArrayList<>(0);
   private long namesVersion = 1;
@@ -51,12 +43,6 @@ final class RecoveryPointManager {
 
   void appended(int bytes) {
     appendedSince += bytes;
-    appendedSinceFlush += bytes;
-  }
-
-  /** Whether flushes have so much to write that zeros written ahead would only slow them down. */
-  boolean isBusy() {
-    return Math.max(appendedSinceFlush, inLastFlush) >= BUSY_BYTES;
   }
 
   /** How many bytes a restart would have to read. */
@@ -98,8 +84,6 @@ final class RecoveryPointManager {
   // ---- with a flush ----
 
   FlushTicket beginFlush() {
-    inLastFlush = appendedSinceFlush;
-    appendedSinceFlush = 0;
     List<DiskFile> files = filesToFlush();
     List<DiskFile> passing = flushAlso;
     flushAlso = new ArrayList<>(0);

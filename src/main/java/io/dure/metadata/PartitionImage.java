@@ -101,7 +101,9 @@ public record PartitionImage(
 
   /** The nodes that copy the log but do not vote. */
   public List<NodeId> learners() {
-    return target.stream().filter(node -> !replicas.contains(node)).toList();
+    return target.isEmpty()
+        ? target
+        : target.stream().filter(node -> !replicas.contains(node)).toList();
   }
 
   /** All nodes with a replica: the wanted ones first, then those that still have to stay. */

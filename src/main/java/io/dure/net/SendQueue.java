@@ -6,16 +6,23 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import org.apache.kafka.common.network.Send;
 import org.apache.kafka.common.network.TransferableChannel;
 import org.apache.kafka.common.network.TransportLayer;
 
 /**
  * Frames waiting to be written to one socket, in order. Frames on the heap are copied to the event
- * loop's direct buffer, so that one write takes many of them; ranges of files are transferred
+ * loop's direct buffer, so that one write takes many of them; large ranges of files are transferred
  * without a copy. Confined to that event loop.
  */
 final class SendQueue {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
+  /**
+   * Ranges of files are copied, too, in frames up to this size. Otherwise each range and each
+   * header between them is a packet of its own, and wakes the client.
+   */
+  private static final int COPIED_BYTES = 128 << 10;
 
   private final SocketLoop sockets;
   private final SocketLoop.Channel channel;
@@ -120,7 +127,10 @@ final class SendQueue {
     long total = 0;
     while (!frames.isEmpty()) {
       boolean mayGoOn;
-      if (frames.peek() instanceof ResponseFrame.Mixed(var send)) {
+      if (frames.peek() instanceof ResponseFrame.Mixed(var send) && send.size() <= COPIED_BYTES) {
+        total += writeCopy(send, socket, through);
+        mayGoOn = !through.hasRemaining();
+      } else if (frames.peek() instanceof ResponseFrame.Mixed(var send)) {
         total += send.writeTo(socket);
         mayGoOn = send.completed();
         if (mayGoOn) {
@@ -138,6 +148,23 @@ final class SendQueue {
       }
     }
     return total;
+  }
+
+  /** Writes the first frame in one piece. What the socket does not take waits on the heap. */
+  private int writeCopy(Send send, TransferableChannel socket, ByteBuffer through)
+      throws IOException {
+    var collected = new BufferChannel(through.clear());
+    while (!send.completed()) {
+      send.writeTo(collected);
+    }
+    frames.remove();
+    int written = socket.write(through.flip());
+    if (through.hasRemaining()) {
+      ByteBuffer rest = ByteBuffer.allocate(through.remaining()).put(through.duplicate());
+      frames.addFirst(new ResponseFrame.Bytes(rest.flip()));
+      heapBytes += rest.remaining();
+    }
+    return written;
   }
 
   private int fill(ByteBuffer through) {

@@ -135,6 +135,15 @@ public final class Leadership {
     return sum;
   }
 
+  /** The end (exclusive) of what was sent to all followers that take records now. */
+  public long sentEnd() {
+    long end = Long.MAX_VALUE;
+    for (FollowerProgress follower : followers) {
+      end = follower.begun() ? Math.min(end, follower.nextOffset()) : end;
+    }
+    return end;
+  }
+
   /** Inserts an end so that the array stays in descending order. */
   private int insert(long end, int count) {
     int at = count;

@@ -98,6 +98,14 @@ public final class Replica {
     following.compactedBefore(end);
   }
 
+  /**
+   * Sets the time of the next events. Without it their timeouts count from the last tick, which may
+   * be long ago for a replica that is {@link #idle}.
+   */
+  public void advanceTime(long nowMs) {
+    context.advanceTime(nowMs);
+  }
+
   /** Advances by one event. The effects must be run in order, all before the next step. */
   public List<ReplicaEffect> step(ReplicaEvent event) {
     switch (event) {

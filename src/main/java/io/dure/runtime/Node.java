@@ -13,6 +13,7 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
+import io.dure.runtime.host.JournaledLogs;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.ByteBudget;
@@ -113,6 +114,7 @@ public final class Node {
               peerLiveness,
               states,
               journal,
+              new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::wanted),
               folders,
               new ByteBudget(LoopContext.TAIL_BYTES),
               replicationThrottle,

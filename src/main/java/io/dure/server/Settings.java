@@ -275,7 +275,8 @@ final class Settings {
           0L,
           Long.MAX_VALUE / 2,
           NodeSettings.SCRUB_EVERY_MS,
-          "Within so long, and once soon after each start, a node reads again all that it stores,"
+          "Within so long a node reads again all that it stores, and soon after a start what it"
+              + " found there,"
               + " to find and mend what its disk has damaged; 0: never.");
   static final Setting<Boolean> BALANCE =
       flag(

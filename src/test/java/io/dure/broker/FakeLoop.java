@@ -42,6 +42,13 @@ public final class FakeLoop implements Loop {
     timers.add(new Due(nowMs + delayMs, order++, task));
   }
 
+  @Override
+  public Runnable scheduleTimeout(long delayMs, Runnable task) {
+    var timer = new Due(nowMs + delayMs, order++, task);
+    timers.add(timer);
+    return () -> timers.remove(timer);
+  }
+
   public int timers() {
     return timers.size();
   }

@@ -458,8 +458,6 @@ class FetchHandlerTest {
     partitions.commit(new PartitionId(topic, 0), 8);
     cluster.loop.turn();
     assertThat(reply.isOpen()).isFalse();
-    cluster.loop.pass(2_000);
-
     assertThat(cluster.loop.timers()).isZero();
   }
 

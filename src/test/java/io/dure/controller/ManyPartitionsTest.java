@@ -46,4 +46,20 @@ class ManyPartitionsTest {
             partition -> partition.leader().filter(leader -> !leader.equals(DEAD)).isPresent());
     assertThat(cluster.batchSizes).allMatch(size -> size <= 1_000).hasSizeLessThan(30);
   }
+
+  @Test
+  void aNewControllerLooksAtTheOtherPartitionsOnlyAfterALargeFailover() {
+    cluster.create("t", 10 * PARTITIONS, 3);
+    int[] others = IntStream.rangeClosed(1, BROKERS).filter(each -> each != DEAD.value()).toArray();
+    cluster.takeOver(3);
+    cluster.gone(DEAD.value());
+    cluster.answerAllFences();
+    cluster.fences.clear();
+
+    cluster.pass(500, others);
+    assertThat(cluster.fences).isEmpty();
+
+    cluster.pass(1_000, others);
+    assertThat(cluster.fences).isNotEmpty();
+  }
 }

@@ -23,6 +23,9 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetch responses whose records are ranges of files. */
 @Timeout(30)
@@ -31,8 +34,10 @@ class ZeroCopyTest {
 
   @TempDir Path folder;
 
-  @Test
-  void rangesOfFilesArriveUnchangedAndInOrder() throws Exception {
+  /** Small responses are copied. In both cases there are more than the socket takes at once. */
+  @ParameterizedTest
+  @CsvSource({"5000000, 5", "120000, 90"})
+  void rangesOfFilesArriveUnchangedAndInOrder(int bytes, int responses) throws Exception {
     byte[] content = new byte[FILE_BYTES];
     new Random(3).nextBytes(content);
     try (FileDisk disk = FileDisk.open(folder);
@@ -40,19 +45,21 @@ class ZeroCopyTest {
         var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.wrap(content));
-      server.open(new Fetches(file));
-      for (int i = 0; i < 5; i++) {
+      var fetches = new Fetches(file, bytes);
+      server.open(fetches);
+      for (int i = 0; i < responses; i++) {
         client.send(ApiKeys.FETCH, 12, i, new FetchRequestData());
       }
+      await().until(() -> fetches.taken().get() == responses);
 
-      for (int i = 0; i < 5; i++) {
+      for (int i = 0; i < responses; i++) {
         ByteBuffer frame = client.receive();
         assertThat(frame.getInt()).isEqualTo(i);
         frame.get();
         var body = new FetchResponseData(new ByteBufferAccessor(frame), (short) 12);
         List<FetchResponseData.PartitionData> partitions = body.responses().getFirst().partitions();
         assertThat(WireRecords.bytes(partitions.get(0)))
-            .isEqualTo(ByteBuffer.wrap(content, 1000, 5_000_000));
+            .isEqualTo(ByteBuffer.wrap(content, 1000, bytes));
         assertThat(WireRecords.bytes(partitions.get(1))).isEqualTo(ByteBuffer.allocate(0));
         assertThat(WireRecords.bytes(partitions.get(2)))
             .isEqualTo(ByteBuffer.wrap(content, 7_000_000, 100));
@@ -60,14 +67,15 @@ class ZeroCopyTest {
     }
   }
 
-  @Test
-  void aFileThatIsTooShortClosesTheConnection() throws Exception {
+  @ParameterizedTest
+  @ValueSource(ints = {5_000_000, 120_000})
+  void aFileThatIsTooShortClosesTheConnection(int bytes) throws Exception {
     try (FileDisk disk = FileDisk.open(folder);
         DiskFile file = disk.open("f");
         var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.allocate(2_000));
-      server.open(new Fetches(file));
+      server.open(new Fetches(file, bytes));
       client.send(ApiKeys.FETCH, 12, 1, new FetchRequestData());
 
       assertThat(client.in.readAllBytes()).hasSizeLessThan(10_000);
@@ -81,7 +89,7 @@ class ZeroCopyTest {
         var server = new ToyServer(1, 0, 1, NetSettings.defaults());
         var client = new RawClient(server.port())) {
       file.write(0, ByteBuffer.allocate(FILE_BYTES));
-      var fetches = new Fetches(file);
+      var fetches = new Fetches(file, 5_000_000);
       server.open(fetches);
       for (int i = 0; i < 3 * NetSettings.IN_FLIGHT; i++) {
         client.send(ApiKeys.FETCH, 12, i, new FetchRequestData());
@@ -95,9 +103,9 @@ class ZeroCopyTest {
     }
   }
 
-  private record Fetches(DiskFile file, AtomicInteger taken) implements RequestSink {
-    Fetches(DiskFile file) {
-      this(file, new AtomicInteger());
+  private record Fetches(DiskFile file, int bytes, AtomicInteger taken) implements RequestSink {
+    Fetches(DiskFile file, int bytes) {
+      this(file, bytes, new AtomicInteger());
     }
 
     @Override
@@ -111,7 +119,7 @@ class ZeroCopyTest {
       var first = new FetchResponseData.PartitionData().setPartitionIndex(0);
       var second = new FetchResponseData.PartitionData().setPartitionIndex(1);
       var third = new FetchResponseData.PartitionData().setPartitionIndex(2);
-      WireRecords.put(first, file, 1000, 5_000_000);
+      WireRecords.put(first, file, 1000, bytes);
       WireRecords.putNone(second);
       WireRecords.put(third, file, 7_000_000, 100);
       responder.answer(

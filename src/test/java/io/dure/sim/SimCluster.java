@@ -2,6 +2,7 @@ package io.dure.sim;
 
 import io.dure.base.NodeId;
 import io.dure.runtime.Node;
+import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Complete nodes on one thread, with their disks and the connections between them, which keep
@@ -119,6 +121,11 @@ public final class SimCluster {
             life.receive(from, frame);
           }
         });
+  }
+
+  /** Has the running nodes miss the messages that match. */
+  public void lose(Predicate<PeerMessage> which) {
+    alive().forEach(node -> node.lose(which));
   }
 
   /** Kills the process. Everything it wrote stays in the page cache. */

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -73,6 +74,7 @@ public final class SimNode {
   private boolean dead;
   private long wallAheadMs;
   private boolean frozen;
+  private Predicate<PeerMessage> lost = _ -> false;
   private Optional<String> fatal = Optional.empty();
   private Runnable onFatal = () -> {};
   private long longestFlushUs = 2_000;
@@ -180,6 +182,11 @@ public final class SimNode {
     }
   }
 
+  /** Has this node miss the messages of peers that match. */
+  void lose(Predicate<PeerMessage> which) {
+    lost = which;
+  }
+
   /** Sets the longest duration of a flush. */
   public void longestFlushUs(long us) {
     longestFlushUs = us;
@@ -228,7 +235,9 @@ public final class SimNode {
         .execute(() -> {
           try {
             for (PeerMessage message : PeerCodec.decode(ByteBuffer.wrap(frame))) {
-              node.onPeerMessage(from, message);
+              if (!lost.test(message)) {
+                node.onPeerMessage(from, message);
+              }
             }
           } catch (MalformedFrame e) {
             throw new AssertionError(e);

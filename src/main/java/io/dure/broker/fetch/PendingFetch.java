@@ -33,8 +33,6 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
  * </pre>
  */
 public final class PendingFetch {
-  private static final long LONGEST_TIMER_MS = 1_000;
-
   /**
    * Delay in milliseconds of an error without the leader's address. After a leader change, other
    * brokers know the new leader by then, so that the client, which asks one of them next, is not
@@ -73,6 +71,7 @@ public final class PendingFetch {
   private final Done done;
   private final List<Slot> slots = new ArrayList<>();
   private final BitSet woken = new BitSet();
+  private Runnable cancelDeadline = () -> {};
   private int reading;
   private boolean waiting;
   private boolean rereadPosted;
@@ -187,7 +186,7 @@ public final class PendingFetch {
   private void await() {
     if (!waiting) {
       waiting = true;
-      awaitDeadline();
+      cancelDeadline = loop.scheduleTimeout(limits.deadlineMs() - cluster.nowMs(), this::finish);
     }
     if (!pausing && slots.stream().anyMatch(PendingFetch::isRefused)) {
       pausing = true;
@@ -225,23 +224,6 @@ public final class PendingFetch {
     }
   }
 
-  /**
-   * Waits for the deadline in steps of at most {@link #LONGEST_TIMER_MS}. A timer cannot be
-   * cancelled, and a client may allow a wait of days; so no timer keeps a completed fetch in memory
-   * for long.
-   */
-  private void awaitDeadline() {
-    if (finished) {
-      return;
-    }
-    long leftMs = limits.deadlineMs() - cluster.nowMs();
-    if (leftMs <= 0) {
-      finish();
-    } else {
-      loop.schedule(Math.min(leftMs, LONGEST_TIMER_MS), this::awaitDeadline);
-    }
-  }
-
   private void wake(int index) {
     if (finished) {
       return;
@@ -271,6 +253,7 @@ public final class PendingFetch {
       return;
     }
     finished = true;
+    cancelDeadline.run();
     Map<FetchItem.Key, PartitionData> found = new LinkedHashMap<>();
     long left = limits.maxBytes();
     boolean first = true;
@@ -292,7 +275,6 @@ public final class PendingFetch {
       found.put(
           key, slot.outcome.map(o -> answer.of(key, o, fits)).orElseGet(() -> answer.unread(key)));
     }
-    slots.clear(); // the timer still references this object for up to a second
     done.accept(found, answer);
   }
 

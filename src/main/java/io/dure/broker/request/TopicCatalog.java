@@ -47,10 +47,20 @@ public record TopicCatalog(ClusterImage image, Cluster cluster) {
   }
 
   public List<Integer> offline(PartitionImage partition) {
-    return values(partition.members().stream().filter(replica -> !image.isLive(replica)).toList());
+    List<Integer> offline = new ArrayList<>(0);
+    for (NodeId replica : partition.members()) {
+      if (!image.isLive(replica)) {
+        offline.add(replica.value());
+      }
+    }
+    return offline;
   }
 
   private static List<Integer> values(Collection<NodeId> nodes) {
-    return nodes.stream().map(NodeId::value).toList();
+    List<Integer> values = new ArrayList<>(nodes.size());
+    for (NodeId node : nodes) {
+      values.add(node.value());
+    }
+    return values;
   }
 }

@@ -25,10 +25,8 @@ public final class Segment {
 
   private static final String ABORTED = ".txnindex";
 
-  /** Zeros written ahead take at most this part (1/n) of the free disk space. */
-  private static final int AHEAD_SHARE = 256;
-
-  private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(64 << 10).asReadOnlyBuffer();
+  private static final ByteBuffer ZEROS =
+      ByteBuffer.allocateDirect(LogSettings.LARGEST_CHUNK_BYTES).asReadOnlyBuffer();
 
   private final Disk disk;
   private final String path;
@@ -193,25 +191,13 @@ public final class Segment {
     file = Optional.empty();
   }
 
-  /**
-   * Writes batches at the end and indexes them; {@code bytes} keeps its position.
-   *
-   * @param writeAhead whether zeros are written ahead if the file must grow; a flush that need not
-   *     grow the file takes half as long
-   */
-  public void append(ByteBuffer bytes, LogSettings settings, boolean writeAhead) {
-    int size = bytes.remaining();
-    DiskFile to = file();
-    to.write(sizeBytes, bytes.duplicate());
-    long dataEnd = (long) sizeBytes + size;
-    if (dataEnd > allocatedBytes && !writeAhead) {
-      allocatedBytes = dataEnd;
-    } else if (dataEnd > allocatedBytes) {
-      long ahead = Math.min(chunkBytes, disk.usableBytes() / AHEAD_SHARE);
-      allocatedBytes = Math.max(dataEnd, Math.min(dataEnd + ahead, settings.segmentBytes()));
-      writeZeros(to, dataEnd, allocatedBytes);
-      chunkBytes = Math.min(chunkBytes * 2, LogSettings.LARGEST_CHUNK_BYTES);
+  /** Writes batches at the end and indexes them; {@code bytes} keeps its position. */
+  public void append(ByteBuffer bytes, LogSettings settings) {
+    long dataEnd = (long) sizeBytes + bytes.remaining();
+    if (dataEnd > allocatedBytes) {
+      growPast(dataEnd, settings);
     }
+    file().write(sizeBytes, bytes.duplicate());
     int at = bytes.position();
     while (at < bytes.limit()) {
       noteBatch(bytes, at, settings);
@@ -219,14 +205,20 @@ public final class Segment {
     }
   }
 
-  private static void writeZeros(DiskFile to, long start, long end) {
-    long position = start;
-    while (position < end) {
-      ByteBuffer zeros = ZEROS.duplicate();
-      zeros.limit((int) Math.min(zeros.capacity(), end - position));
-      position += zeros.remaining();
-      to.write(position - zeros.remaining(), zeros);
+  /**
+   * Writes the chunk in which the data will end as zeros. Linux then gives the chunk one piece of
+   * the page cache (a large folio) instead of one for each few pages, which halves the cost of
+   * writing and flushing it. And a flush that need not grow the file takes half as long.
+   */
+  private void growPast(long dataEnd, LogSettings settings) {
+    long chunkEnd = Math.ceilDiv(dataEnd, chunkBytes) * chunkBytes;
+    long start = Math.max(allocatedBytes, chunkEnd - chunkBytes);
+    long end = Math.min(chunkEnd, settings.segmentBytes());
+    if (end > dataEnd) {
+      file().write(start, ZEROS.slice(0, (int) (end - start)));
     }
+    allocatedBytes = Math.max(end, dataEnd);
+    chunkBytes = Math.min(chunkBytes * 2, LogSettings.LARGEST_CHUNK_BYTES);
   }
 
   /** Adds a batch at the end of the segment to its size and indexes; also used by recovery. */

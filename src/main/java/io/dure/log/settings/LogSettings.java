@@ -38,9 +38,9 @@ public record LogSettings(
     Retention retention,
     CompactionSettings compactionSettings) {
   /** Zeros are written ahead in chunks of this size, which doubles while a log keeps growing. */
-  public static final int LEAST_CHUNK_BYTES = 64 << 10;
+  public static final int LEAST_CHUNK_BYTES = 4 << 10;
 
-  public static final int LARGEST_CHUNK_BYTES = 4 << 20;
+  public static final int LARGEST_CHUNK_BYTES = 64 << 10;
 
   public static final LogSettings DEFAULT =
       new LogSettings(

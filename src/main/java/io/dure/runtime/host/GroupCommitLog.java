@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * next one. At most one flush is under way. Accessed only from the log's event loop, except for the
  * flush itself.
  */
-public final class GroupCommitLog {
+public final class GroupCommitLog implements JournaledLogs.Log {
   /** Target size of the records in one message to a follower. A larger batch is sent whole. */
   public static final int PUSH_BYTES = 1 << 20;
 
@@ -26,9 +26,10 @@ public final class GroupCommitLog {
    */
   private static final int FRAME_SLACK_BYTES = 512;
 
-  /** Records whose flush may wait are flushed after this time, or once they are so many bytes. */
+  /** Records that are acknowledged from memory are flushed after this time. */
   private static final long LATEST_FLUSH_MS = 1_000;
 
+  /** Records whose flush may wait are flushed once they are so many bytes. */
   private static final int MOST_UNFLUSHED_BYTES = 16 << 20;
 
   private final LoopContext context;
@@ -185,6 +186,11 @@ public final class GroupCommitLog {
     }
   }
 
+  /** Drops the records before {@code end} from memory, because they were sent to all followers. */
+  public void dropRecentRecords(long end) {
+    tail.dropBefore(end);
+  }
+
   public boolean isIdle() {
     return !dirty && !flushing;
   }
@@ -208,6 +214,9 @@ public final class GroupCommitLog {
   private void appended(BatchSpan records) {
     delayedBytes += records.sizeBytes();
     if (delay.appended(records) && delayedBytes < MOST_UNFLUSHED_BYTES) {
+      if (!dirty && !log.settings().acknowledgesUnflushed()) {
+        context.journaledLogs().add(this);
+      }
       dirty = true;
     } else {
       written();
@@ -237,9 +246,23 @@ public final class GroupCommitLog {
   }
 
   private void flush() {
-    if (!urgent || flushing || isClosing()) {
-      return;
+    if (urgent && !flushing && !isClosing()) {
+      beginFlush(() -> {});
     }
+  }
+
+  @Override
+  public void flush(Runnable done) {
+    if (flushing) {
+      flushSoon();
+      context.loop().execute(done);
+    } else {
+      beginFlush(done);
+    }
+  }
+
+  private void beginFlush(Runnable then) {
+    context.journaledLogs().remove(this);
     urgent = false;
     dirty = false;
     delayedSinceMs = -1;
@@ -249,12 +272,16 @@ public final class GroupCommitLog {
     Runnable work = markDurable ? ticket::run : () -> runFirst(ticket);
     markDurable = true;
     var attempt = new LogFileTask(work, DiskException::isFull);
-    context
-        .flushes()
-        .submit(
-            attempt,
-            context.loop(),
-            () -> attempt.failure().ifPresentOrElse(this::failed, () -> flushed(ticket)));
+    Runnable done =
+        () -> {
+          attempt.failure().ifPresentOrElse(this::failed, () -> flushed(ticket));
+          then.run();
+        };
+    if (folder.equals(PartitionFolders.METADATA)) {
+      context.flushes().submitFirst(attempt, context.loop(), done);
+    } else {
+      context.flushes().submit(attempt, context.loop(), done);
+    }
   }
 
   private void failed(DiskException why) {
@@ -273,6 +300,7 @@ public final class GroupCommitLog {
    */
   public void abandon() {
     abandoned = true;
+    context.journaledLogs().remove(this);
     tail.clear();
     afterFlush.clear();
   }
@@ -310,6 +338,7 @@ public final class GroupCommitLog {
    * method may be called afterwards.
    */
   public void close(Runnable then) {
+    context.journaledLogs().remove(this);
     tail.clear();
     if (abandoned) {
       then.run();
@@ -371,7 +400,8 @@ public final class GroupCommitLog {
       if (delayedSinceMs < 0) {
         delayedSinceMs = nowMs;
       }
-      if (nowMs >= delayedSinceMs + LATEST_FLUSH_MS || !delay.mayGoOn()) {
+      boolean late = nowMs >= delayedSinceMs + LATEST_FLUSH_MS;
+      if ((late && log.settings().acknowledgesUnflushed()) || !delay.mayGoOn()) {
         written();
       }
     }

@@ -26,6 +26,7 @@ public record LoopContext(
     PeerLiveness peerLiveness,
     ReplicaStates states,
     Journal journal,
+    JournaledLogs journaledLogs,
     FolderLocks folders,
     ByteBudget tailBytes,
     ReplicationThrottle replicationThrottle,

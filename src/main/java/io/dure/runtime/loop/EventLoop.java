@@ -1,10 +1,11 @@
 package io.dure.runtime.loop;
 
+import io.dure.base.Check;
 import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -55,7 +56,7 @@ public final class EventLoop implements Loop, AutoCloseable {
   private final ArrayDeque<Runnable> ownTasks = new ArrayDeque<>();
   private ArrayList<Runnable> turnEndTasks = new ArrayList<>();
   private ArrayList<Runnable> runningEndTasks = new ArrayList<>();
-  private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+  private final TreeSet<Timer> timers = new TreeSet<>();
   private long timerOrder;
 
   public EventLoop(String name, IoSource io, Clock clock, FatalHandler fatal) {
@@ -130,6 +131,14 @@ public final class EventLoop implements Loop, AutoCloseable {
     run(() -> timers.add(new Timer(dueMs, timerOrder++, task)));
   }
 
+  @Override
+  public Runnable scheduleTimeout(long delayMs, Runnable task) {
+    Check.that(isCurrent(), "a timeout of another thread");
+    var timer = new Timer(clock.nowMs() + delayMs, timerOrder++, task);
+    timers.add(timer);
+    return () -> timers.remove(timer);
+  }
+
   /** Tasks in the mailbox. */
   public int posted() {
     lock.lock();
@@ -184,8 +193,10 @@ public final class EventLoop implements Loop, AutoCloseable {
    * posts a task wakes the loop.
    */
   private long mayWaitMs() {
-    Timer next = timers.peek();
-    long waitMs = next == null ? MAX_WAIT_MS : Math.min(next.dueMs() - clock.nowMs(), MAX_WAIT_MS);
+    long waitMs =
+        timers.isEmpty()
+            ? MAX_WAIT_MS
+            : Math.min(timers.first().dueMs() - clock.nowMs(), MAX_WAIT_MS);
     if (waitMs <= 0) {
       return 0;
     }
@@ -215,9 +226,8 @@ public final class EventLoop implements Loop, AutoCloseable {
       return;
     }
     long nowMs = clock.nowMs();
-    for (Timer due = timers.peek(); due != null && due.dueMs() <= nowMs; due = timers.peek()) {
-      timers.remove();
-      due.task().run();
+    while (!timers.isEmpty() && timers.first().dueMs() <= nowMs) {
+      timers.removeFirst().task().run();
     }
   }
 

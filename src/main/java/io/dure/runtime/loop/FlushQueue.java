@@ -10,4 +10,12 @@ public interface FlushQueue {
    * {@code done} never runs, and nothing is retried.
    */
   void submit(Runnable work, Executor owner, Runnable done);
+
+  /**
+   * As {@link #submit}, before other work that waits. For files that all partitions depend on:
+   * thousands of logs may be waiting for their own flushes.
+   */
+  default void submitFirst(Runnable work, Executor owner, Runnable done) {
+    submit(work, owner, done);
+  }
 }

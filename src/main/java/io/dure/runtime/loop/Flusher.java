@@ -27,11 +27,19 @@ public final class Flusher implements FlushQueue, AutoCloseable {
   private final ReentrantLock lock = new ReentrantLock();
   // Bounded by the callers: each log and each state file has at most one task under way.
   private final ArrayDeque<Work> queue = new ArrayDeque<>();
+  private final ArrayDeque<Work> first = new ArrayDeque<>();
   private final List<Thread> threads = new ArrayList<>();
   private final Latencies took = new Latencies();
 
   /** Threads that wait for work. The last one to begin gets the next: its caches are warm. */
   private final ArrayDeque<Condition> idle = new ArrayDeque<>();
+
+  /**
+   * Whether the calling thread is one of these and has just done its work. It takes what it submits
+   * itself, which is sooner than waking another thread.
+   */
+  @SuppressWarnings("ThreadLocalUsage") // a thread takes only work of its own flusher
+  private final ThreadLocal<Boolean> finishing = ThreadLocal.withInitial(() -> false);
 
   private boolean closed;
 
@@ -43,13 +51,24 @@ public final class Flusher implements FlushQueue, AutoCloseable {
 
   @Override
   public void submit(Runnable work, Executor owner, Runnable done) {
+    add(queue, new Work(work, owner, done));
+  }
+
+  @Override
+  public void submitFirst(Runnable work, Executor owner, Runnable done) {
+    add(first, new Work(work, owner, done));
+  }
+
+  private void add(ArrayDeque<Work> to, Work work) {
     lock.lock();
     try {
       if (closed) {
         return;
       }
-      queue.add(new Work(work, owner, done));
-      if (!idle.isEmpty()) {
+      to.add(work);
+      if (finishing.get()) {
+        finishing.set(false);
+      } else if (!idle.isEmpty()) {
         idle.pop().signal();
       } else if (threads.size() < mostThreads) {
         startThread();
@@ -79,7 +98,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
         if (tookNs >= 0) {
           took.record(tookNs);
         }
-        while (queue.isEmpty() && !closed) {
+        while (first.isEmpty() && queue.isEmpty() && !closed) {
           idle.push(workAvailable);
           workAvailable.awaitUninterruptibly();
           idle.remove(workAvailable);
@@ -87,7 +106,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
         if (closed) {
           return;
         }
-        next = queue.poll();
+        next = first.isEmpty() ? queue.poll() : first.poll();
       } finally {
         lock.unlock();
       }
@@ -100,7 +119,9 @@ public final class Flusher implements FlushQueue, AutoCloseable {
         return;
       }
       tookNs = System.nanoTime() - beganNs;
+      finishing.set(true);
       next.owner().execute(next.done());
+      finishing.set(false);
     }
   }
 
@@ -118,7 +139,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
   public int waiting() {
     lock.lock();
     try {
-      return queue.size();
+      return first.size() + queue.size();
     } finally {
       lock.unlock();
     }
@@ -139,6 +160,7 @@ public final class Flusher implements FlushQueue, AutoCloseable {
 
   private void end() {
     closed = true;
+    first.clear();
     queue.clear();
     idle.forEach(Condition::signal);
   }

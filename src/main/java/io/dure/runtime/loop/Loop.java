@@ -1,5 +1,7 @@
 package io.dure.runtime.loop;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -27,6 +29,16 @@ public interface Loop extends Executor {
    * any thread.
    */
   void schedule(long delayMs, Runnable task);
+
+  /**
+   * As {@link #schedule}, for a task that is seldom needed. Returns what cancels it. Both are
+   * callable only from the loop.
+   */
+  default Runnable scheduleTimeout(long delayMs, Runnable task) {
+    var wanted = new ArrayList<>(List.of(task));
+    schedule(delayMs, () -> List.copyOf(wanted).forEach(Runnable::run));
+    return wanted::clear;
+  }
 
   /** Runs {@code task} now if called on this loop, and posts it otherwise. */
   default void run(Runnable task) {

@@ -120,7 +120,28 @@ final class AssignedReplicas {
     ClusterDelta delta = newer.changedSince(older);
     delta.removedTopics().forEach(topic -> topic.partitions().forEach(this::dropIfHere));
     // The settings in force for a topic depend on the brokers' settings, too.
-    (delta.brokerConfigsChanged() ? newer.topics() : delta.changedTopics()).forEach(this::onTopic);
+    if (delta.brokerConfigsChanged()) {
+      newer.topics().forEach(this::onTopic);
+    } else {
+      delta.changedTopics().forEach(topic -> onChangedTopic(topic, older));
+    }
+  }
+
+  /** An election changes one partition of a topic that may have thousands. */
+  private void onChangedTopic(TopicImage topic, ClusterImage older) {
+    List<PartitionImage> before =
+        older
+            .topic(topic.id())
+            .filter(old -> old.configs().equals(topic.configs()))
+            .map(TopicImage::partitions)
+            .orElse(List.of());
+    LogSettings settings = settingsOf(topic);
+    for (int i = 0; i < topic.partitions().size(); i++) {
+      PartitionImage partition = topic.partitions().get(i);
+      if (i >= before.size() || !Identity.same(partition, before.get(i))) {
+        onPartition(topic, partition, settings);
+      }
+    }
   }
 
   /**
@@ -296,6 +317,7 @@ final class AssignedReplicas {
             context.disk(), folder, topic.id(), leastEnd > 0, context.clock().plausibleWallMs())
         .map(old -> new PartitionId(old, partition.id().index()))
         .ifPresent(old -> context.states().forget(old, context.loop(), () -> {}));
+    boolean isNew = !context.disk().exists(folder);
     PartitionLog log =
         PartitionLog.open(
             context.disk(),
@@ -303,7 +325,11 @@ final class AssignedReplicas {
             settings,
             leastEnd,
             context.states().of(partition.id()).epoch());
-    PartitionFolders.mark(context.disk(), folder, topic.id());
+    if (isNew) {
+      PartitionFolders.markNew(context.disk(), folder, topic.id());
+    } else {
+      PartitionFolders.mark(context.disk(), folder, topic.id());
+    }
     return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, context, loopReplicas);
   }
 

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * gaps.
  */
 final class JournaledAppends {
-  private static final long SECOND_MS = 1_000;
 
   /** Files of the journal that may be newer than the oldest one that has records of this log. */
   private static final int MOST_FILES_BEHIND = 2;
@@ -45,12 +44,8 @@ final class JournaledAppends {
   /** The oldest file of the journal that has records which are not flushed; 0 if there are none. */
   private int oldestFile;
 
-  /** Whether a flush was asked for, so that this file becomes free. */
-  private boolean freeing;
-
-  private long secondMs;
-  private int thisSecond;
-  private int lastSecond;
+  /** Appends since the log last rested or was cut. */
+  private long appends;
 
   /**
    * @param from everything before it (exclusive) is flushed in the log
@@ -103,17 +98,19 @@ final class JournaledAppends {
   boolean appended(BatchSpan records) {
     pending.add(records);
     pendingBytes += records.sizeBytes();
-    if (pendingBytes > settings.entryBytes()) {
+    if (pendingBytes > settings.entryBytes() || hasLargeBatch(records)) {
       flushOnly(records.end());
     }
-    long nowMs = context.clock().nowMs();
-    if (nowMs >= secondMs + SECOND_MS) {
-      lastSecond = nowMs < secondMs + 2 * SECOND_MS ? thisSecond : 0;
-      thisSecond = 0;
-      secondMs = nowMs;
-    }
-    thisSecond++;
-    return Math.max(thisSecond, lastSecond) >= settings.appendsPerSecond();
+    return ++appends >= settings.leastAppends();
+  }
+
+  /**
+   * A producer of such batches has several on their way, which one flush of the log serves. A
+   * follower gets many batches in one append, so the size of the append does not tell that.
+   */
+  private boolean hasLargeBatch(BatchSpan records) {
+    ByteBuffer bytes = records.bytes();
+    return BatchFormat.sizeBytes(bytes, bytes.position()) > settings.entryBytes() / 2;
   }
 
   /** Everything before {@code end}, and what is pending, has to be flushed in the log. */
@@ -138,7 +135,10 @@ final class JournaledAppends {
     }
     long end = pending.getLast().end();
     long generation = log().generation();
-    List<ByteBuffer> batches = pending.stream().map(BatchSpan::bytes).toList();
+    List<ByteBuffer> batches = new ArrayList<>(pending.size());
+    for (BatchSpan records : pending) {
+      batches.add(records.bytes());
+    }
     pending.clear();
     pendingBytes = 0;
     context
@@ -159,9 +159,10 @@ final class JournaledAppends {
       oldestFile = file.getAsInt();
     }
     host.onHeld(generation, end);
-    if (!freeing && file.getAsInt() > oldestFile) {
-      freeing = true;
-      groupCommitLog.flushSoon();
+    if (end <= log().flushedEnd()) {
+      flushed(log().flushedEnd()); // a flush was sooner, and no other one may follow
+    } else if (file.getAsInt() > oldestFile) {
+      context.journaledLogs().flushNext();
     }
   }
 
@@ -172,7 +173,6 @@ final class JournaledAppends {
     }
     if (oldestFile != 0) {
       context.journal().flushed(id, end);
-      freeing = false;
       oldestFile = log().needsFlush() ? context.journal().newest() : 0;
     }
   }

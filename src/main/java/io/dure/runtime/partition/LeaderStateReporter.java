@@ -6,9 +6,9 @@ import io.dure.metadata.PartitionImage;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Tells the controller which replicas are in sync with this leader, and that its epoch is open.
@@ -51,20 +51,39 @@ final class LeaderStateReporter {
     if (ledEpoch < 0) {
       return;
     }
-    Set<NodeId> now = new HashSet<>(keepingUp);
-    // A former learner may be in the set until the core reports another change.
-    now.retainAll(image.members());
-    Set<NodeId> away = now.stream().filter(this::isAway).collect(Collectors.toSet());
-    inSync = now.stream().filter(node -> !away.contains(node)).collect(Collectors.toSet());
-    // A dead broker is shown as missing anyway. Two metadata records per partition and restart
-    // would be a waste.
-    now.removeIf(node -> away.contains(node) && loopReplicas.metadata().image().isLive(node));
+    Set<NodeId> now = reported(image);
     if (!now.isEmpty() && !now.equals(image.inSync())) {
       loopReplicas.toController(new PeerMessage.InSync(id, ledEpoch, now));
     }
     if (opened && image.epoch() == ledEpoch && !image.earlier().isEmpty()) {
       loopReplicas.toController(new PeerMessage.Opened(id, ledEpoch));
     }
+  }
+
+  /** Updates {@link #inSync}, and returns the set that the image should have. */
+  private Set<NodeId> reported(PartitionImage image) {
+    List<NodeId> members = image.members();
+    inSync = keepingUp;
+    Set<NodeId> reported = keepingUp;
+    for (NodeId node : keepingUp) {
+      // A former learner may be in the set until the core reports another change.
+      boolean left = !members.contains(node);
+      if (left || isAway(node)) {
+        inSync = without(inSync, node);
+        // A dead broker is shown as missing anyway. Two metadata records per partition and restart
+        // would be a waste.
+        if (left || loopReplicas.metadata().image().isLive(node)) {
+          reported = without(reported, node);
+        }
+      }
+    }
+    return reported;
+  }
+
+  private static Set<NodeId> without(Set<NodeId> nodes, NodeId node) {
+    Set<NodeId> others = new HashSet<>(nodes);
+    others.remove(node);
+    return others;
   }
 
   /**

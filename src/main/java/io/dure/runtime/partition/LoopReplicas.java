@@ -14,7 +14,9 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -39,6 +41,10 @@ public final class LoopReplicas {
   private final Compactor compactor;
   private final Scrubber scrubber;
   private final LoadReporter loads;
+
+  /** When each node last acknowledged further records of a partition that this loop leads. */
+  private final Map<NodeId, Long> progressMs = new HashMap<>();
+
   private boolean closed;
 
   /**
@@ -133,6 +139,15 @@ public final class LoopReplicas {
     return assigned.inForce(BrokerKeys.CLEANER_BACKOFF_MS, context.settings().compactionCheckMs());
   }
 
+  void onFollowerProgress(NodeId node) {
+    progressMs.put(node, context.clock().nowMs());
+  }
+
+  /** Whether the node has acknowledged further records of any partition since then. */
+  boolean hasProgressed(NodeId node, long sinceMs) {
+    return progressMs.getOrDefault(node, Long.MIN_VALUE) >= sinceMs;
+  }
+
   void toController(PeerMessage message) {
     metadata.leader().ifPresent(leader -> context.sender().send(leader, message));
   }
@@ -202,6 +217,7 @@ public final class LoopReplicas {
     }
     long nowMs = context.clock().nowMs();
     ticker.onTick(nowMs);
+    context.journaledLogs().onTick();
     listeners.tick(nowMs);
     compactor.onTick(nowMs);
     scrubber.onTick(nowMs);

@@ -5,6 +5,7 @@ import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
+import io.dure.replication.Role;
 import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
@@ -112,6 +113,9 @@ final class ReplicaEffects {
 
   private void onCommitted(long highWatermark) {
     partition.onCommitted(highWatermark);
+    if (host.replica().role() instanceof Role.Leading(var leadership)) {
+      groupCommitLog.dropRecentRecords(Math.min(highWatermark, leadership.sentEnd()));
+    }
     groupCommitLog.log().producers().committedTo(highWatermark);
     // The coordinator on this partition hears of a marker before the node that sent the marker is
     // answered, because that node may ask the coordinator at once.

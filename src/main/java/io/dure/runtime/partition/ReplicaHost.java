@@ -56,6 +56,7 @@ public final class ReplicaHost {
   private final PartitionLoad load = new PartitionLoad();
 
   private final ArrayDeque<ReplicaEvent> events = new ArrayDeque<>(2);
+  private final boolean beganEmpty;
   private boolean stepping;
   private boolean closed;
   private int appointedEpoch = -1;
@@ -70,6 +71,7 @@ public final class ReplicaHost {
       LoopReplicas loopReplicas) {
     this.id = image.id();
     this.topicName = topic.name();
+    this.beganEmpty = log.endOffset() == 0;
     this.context = context;
     this.loopReplicas = loopReplicas;
     this.durableEnd = new DurableEndMarker(id, context, this::onFlushed);
@@ -190,6 +192,11 @@ public final class ReplicaHost {
     return load;
   }
 
+  /** Whether the log was empty when it was opened. */
+  boolean beganEmpty() {
+    return beganEmpty;
+  }
+
   /** Whether this replica is a learner: it copies the log and does not count yet. */
   boolean isLearner() {
     return learners.contains(context.settings().self());
@@ -287,7 +294,11 @@ public final class ReplicaHost {
     }
     boolean mayLack =
         message instanceof ReplicaMessage.Acknowledged && !replica.state().isIncomplete();
+    long acknowledged = stuckLeader.acknowledged();
     on(new ReplicaEvent.Received(from, message));
+    if (stuckLeader.acknowledged() > acknowledged) {
+      loopReplicas.onFollowerProgress(from);
+    }
     if (mayLack && replica.state().isIncomplete()) {
       completeness.becameIncomplete();
     }
@@ -386,7 +397,9 @@ public final class ReplicaHost {
       // Work on the disk that was under way when the replica closed. Its files may be gone.
       return;
     }
-    if (activity.onEvent(context.clock().nowMs())) {
+    long nowMs = context.clock().nowMs();
+    replica.advanceTime(nowMs);
+    if (activity.onEvent(nowMs)) {
       loopReplicas.ticker().addBusy(this);
     }
     step(event);

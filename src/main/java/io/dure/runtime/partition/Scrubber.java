@@ -53,6 +53,9 @@ final class Scrubber {
   /** Whether {@link #current} was urgent. */
   private boolean hurried;
 
+  /** Whether the next round is only for what was on the disk before this process. */
+  private boolean earlyRound;
+
   private boolean working;
   private long nextMs;
   private long nextRoundMs;
@@ -77,6 +80,7 @@ final class Scrubber {
     this.hosts = hosts;
     this.metrics = metrics;
     this.everyMs = context.settings().scrubEveryMs();
+    this.earlyRound = ScrubTask.FIRST_AFTER_MS < everyMs;
     this.nextRoundMs = context.clock().nowMs() + Math.min(ScrubTask.FIRST_AFTER_MS, everyMs);
   }
 
@@ -176,6 +180,10 @@ final class Scrubber {
   private void beginRound(long nowMs) {
     nextRoundMs = nowMs + everyMs;
     List<ReplicaHost> all = new ArrayList<>(hosts.get());
+    if (earlyRound) {
+      all.removeIf(ReplicaHost::beganEmpty);
+      earlyRound = false;
+    }
     Collections.rotate(all, context.settings().process().hashCode() % Math.max(1, all.size()));
     all.forEach(each -> round.add(new Place(each, 0)));
     long bytes = all.stream().mapToLong(each -> each.log().sizeBytes()).sum();

@@ -14,6 +14,9 @@ final class StuckLeader {
   private static final long AFTER_MS = 3_000;
   private static final long REPEAT_MS = 1_000;
 
+  /** So much longer it waits for followers that are busy with other partitions. */
+  private static final long BUSY_FOLLOWERS_MS = 30_000;
+
   /**
    * A longer time between two ticks means that this process was paused. It says nothing about the
    * followers.
@@ -26,6 +29,7 @@ final class StuckLeader {
   private long acknowledged;
   private long tickMs;
   private long reportAtMs;
+  private long patientUntilMs;
 
   StuckLeader(ReplicaHost host, LoopReplicas loopReplicas) {
     this.host = host;
@@ -41,13 +45,33 @@ final class StuckLeader {
         host.partition().enoughReachable() && (acknowledgedNow != acknowledged || !awaitsCommit());
     if (commits || host.partition().ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
       reportAtMs = nowMs + AFTER_MS;
-    } else if (nowMs >= reportAtMs && enoughLive()) {
+      patientUntilMs = reportAtMs + BUSY_FOLLOWERS_MS;
+    } else if (nowMs >= reportAtMs && enoughLive() && !waitsForBusyFollowers(nowMs)) {
       reportAtMs = nowMs + REPEAT_MS;
       loopReplicas.toController(new PeerMessage.CannotLead(host.id(), epoch));
     }
     epoch = host.partition().ledEpoch();
     acknowledged = acknowledgedNow;
     tickMs = nowMs;
+  }
+
+  /** Grows with each acknowledgement of a follower; 0 unless this replica leads. */
+  long acknowledged() {
+    return host.replica().role() instanceof Role.Leading(var leadership)
+        ? leadership.acknowledged()
+        : 0;
+  }
+
+  /**
+   * Whether enough followers acknowledge records of other partitions. The network works then, and
+   * elections would only add to their work.
+   */
+  private boolean waitsForBusyFollowers(long nowMs) {
+    long working =
+        host.partition().image().replicas().stream()
+            .filter(node -> loopReplicas.hasProgressed(node, nowMs - AFTER_MS))
+            .count();
+    return nowMs < patientUntilMs && working + 1 >= host.partition().commitQuorum();
   }
 
   /**

@@ -3,15 +3,16 @@ package io.dure.runtime.settings;
 /**
  * How a node uses its journal.
  *
- * @param fileBytes size of one of its files
- * @param appendsPerSecond a log uses the journal from so many appends a second on
- * @param entryBytes larger appends are flushed in the log, as everything in the journal is written
- *     twice
+ * @param fileBytes size of one of its files, unless thousands of logs use it
+ * @param leastAppends a log uses the journal from so many appends without a rest on; to begin and
+ *     end that costs about as many flushes
+ * @param entryBytes larger appends, and batches of more than half of it, are flushed in the log, as
+ *     everything in the journal is written twice
  */
-public record JournalSettings(long fileBytes, int appendsPerSecond, int entryBytes) {
-  public static final JournalSettings DEFAULT = new JournalSettings(32L << 20, 8, 128 << 10);
+public record JournalSettings(long fileBytes, int leastAppends, int entryBytes) {
+  public static final JournalSettings DEFAULT = new JournalSettings(32L << 20, 4, 128 << 10);
 
   public JournalSettings withFileBytes(long bytes) {
-    return new JournalSettings(bytes, appendsPerSecond, entryBytes);
+    return new JournalSettings(bytes, leastAppends, entryBytes);
   }
 }

@@ -10,6 +10,7 @@ import io.dure.runtime.storage.JournalGroup.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +42,13 @@ public final class Journal {
   private static final String NAME = "journal.";
   private static final int FILES = 4;
   private static final int GROUP_BYTES = 1 << 20;
+
+  /**
+   * A file may take its usual size once for each so many logs, up to {@link #MOST_GROWTH} times.
+   */
+  static final int LOGS_PER_FILE = 500;
+
+  private static final int MOST_GROWTH = 8;
 
   /** Each file takes at most this part (1/n) of the free disk space. */
   private static final int SPACE_SHARE = 64;
@@ -72,6 +79,9 @@ public final class Journal {
 
   /** The number of the newest file. */
   private volatile int newest;
+
+  /** See {@link #wanted()}. */
+  private volatile int wanted;
 
   /** Whether entries are refused, because no file is free or the disk has failed. */
   private volatile boolean refuses;
@@ -167,6 +177,14 @@ public final class Journal {
     return newest;
   }
 
+  /**
+   * Logs that need a file up to this number should be flushed now, so that the next file is free in
+   * time. That is the one before the newest, once a quarter of the newest is used.
+   */
+  public int wanted() {
+    return wanted;
+  }
+
   /** Everything before {@code end} is flushed in the partition's log. */
   public void flushed(PartitionId partition, long end) {
     release(file -> file.flushed(partition, end));
@@ -205,7 +223,7 @@ public final class Journal {
 
   /** Has the running task change the files. */
   private void change(Runnable work) {
-    flushes.submit(() -> runOrBreak(work), Runnable::run, this::answer);
+    flushes.submitFirst(() -> runOrBreak(work), Runnable::run, this::answer);
   }
 
   private boolean isFree(JournalFile file) {
@@ -260,12 +278,13 @@ public final class Journal {
     } finally {
       lock.unlock();
     }
-    flushes.submit(this::write, Runnable::run, this::answer);
+    flushes.submitFirst(this::write, Runnable::run, this::answer);
   }
 
   /** Writes the waiting entries. Runs where it may block. */
   private void write() {
     int bytes = 0;
+    List<Entry> entries = new ArrayList<>();
     writing = new ArrayList<>();
     written = OptionalInt.empty();
     lock.lock();
@@ -273,6 +292,7 @@ public final class Journal {
       while (!waiting.isEmpty() && bytes < GROUP_BYTES) {
         Waiting next = waiting.remove();
         writing.add(next);
+        entries.add(next.entry());
         bytes += next.entry().sizeBytes();
       }
     } finally {
@@ -280,7 +300,7 @@ public final class Journal {
     }
     if (!broken && !damaged && !writing.isEmpty()) {
       int size = JournalGroup.blockBytes(bytes);
-      runOrBreak(() -> write(writing.stream().map(Waiting::entry).toList(), size));
+      runOrBreak(() -> write(entries, size));
     }
   }
 
@@ -305,7 +325,7 @@ public final class Journal {
     if (buffer.capacity() < size) {
       buffer = JournalGroup.buffer(size);
     }
-    if (!current().fits(size) && !beginNext()) {
+    if (!makeRoom(current(), size) && !beginNext()) {
       refuses = true;
       return;
     }
@@ -319,6 +339,26 @@ public final class Journal {
     }
     write(file, entries, false);
     written = OptionalInt.of(file.number());
+    wanted = file.number() - (file.usedBytes() > settings.fileBytes() / 4 ? 1 : 2);
+  }
+
+  /**
+   * Whether the file takes {@code size} more bytes. A full file costs a flush of each log that
+   * needs it, so it may grow with their number: the flushes for each byte then stay the same.
+   */
+  private boolean makeRoom(JournalFile file, int size) {
+    if (file.fits(size)) {
+      return true;
+    }
+    int times;
+    lock.lock();
+    try {
+      times = Math.clamp(Math.ceilDiv(file.logs(), LOGS_PER_FILE), 1, MOST_GROWTH);
+    } finally {
+      lock.unlock();
+    }
+    file.limit(Math.min(times * settings.fileBytes(), disk.usableBytes() / SPACE_SHARE));
+    return times > 1 && file.fits(size);
   }
 
   private void write(JournalFile file, List<Entry> entries, boolean ends) {
@@ -328,10 +368,13 @@ public final class Journal {
   private Set<Integer> neededFiles() {
     lock.lock();
     try {
-      return files.stream()
-          .filter(JournalFile::isNeeded)
-          .map(JournalFile::number)
-          .collect(Collectors.toSet());
+      Set<Integer> needed = new HashSet<>();
+      for (JournalFile file : files) {
+        if (file.isNeeded()) {
+          needed.add(file.number());
+        }
+      }
+      return needed;
     } finally {
       lock.unlock();
     }
@@ -344,7 +387,12 @@ public final class Journal {
   private Optional<JournalFile> newestFile() {
     lock.lock();
     try {
-      return files.stream().filter(file -> file.number() == newest && newest > 0).findFirst();
+      for (JournalFile file : files) {
+        if (file.number() == newest && newest > 0) {
+          return Optional.of(file);
+        }
+      }
+      return Optional.empty();
     } finally {
       lock.unlock();
     }
@@ -365,6 +413,7 @@ public final class Journal {
     JournalFile next =
         free.orElseGet(() -> new JournalFile(disk.openForBlocks(newName()), settings.fileBytes()));
     int number = newest + 1;
+    next.limit(settings.fileBytes());
     next.begin(number, neededFiles(), disk.cacheId(), buffer);
     disk.flushFolder("");
     before.ifPresent(file -> write(file, List.of(), true));
@@ -432,7 +481,7 @@ public final class Journal {
     byOwner.forEach(
         (owner, all) -> owner.execute(() -> all.forEach(each -> each.done().accept(outcome))));
     if (more) {
-      flushes.submit(this::write, Runnable::run, this::answer);
+      flushes.submitFirst(this::write, Runnable::run, this::answer);
     }
   }
 

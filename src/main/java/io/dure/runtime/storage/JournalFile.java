@@ -26,7 +26,7 @@ final class JournalFile {
   private final DiskFile file;
 
   /** What the file may grow to; a larger group is written all the same. */
-  private final long mostBytes;
+  private long mostBytes;
 
   /** For each partition the end of its log behind its last entry here, unless that is flushed. */
   private final Map<PartitionId, Long> needed = new HashMap<>();
@@ -150,11 +150,25 @@ final class JournalFile {
     return damaged;
   }
 
+  long usedBytes() {
+    return end;
+  }
+
   boolean fits(int bytes) {
     return end + bytes + JournalGroup.BLOCK_BYTES <= mostBytes || !isUsed();
   }
 
+  /** Sets what the file may grow to. */
+  void limit(long bytes) {
+    mostBytes = bytes;
+  }
+
   // ---- who needs it ----
+
+  /** The number of logs that need it. */
+  int logs() {
+    return needed.size();
+  }
 
   boolean isNeeded() {
     return !needed.isEmpty();

@@ -44,6 +44,7 @@ record JournalGroup(
 
   private static final int ENTRY_BYTES = 40;
   private static final int MOST_MEMORY_BYTES = 128;
+  private static final byte[] PADDING = new byte[BLOCK_BYTES];
 
   /** More than any group has. */
   private static final int MOST_BYTES = 4 << 20;
@@ -65,7 +66,11 @@ record JournalGroup(
     }
 
     int sizeBytes() {
-      return ENTRY_BYTES + batches.stream().mapToInt(ByteBuffer::remaining).sum();
+      int bytes = ENTRY_BYTES;
+      for (int i = 0; i < batches.size(); i++) {
+        bytes += batches.get(i).remaining();
+      }
+      return bytes;
     }
   }
 
@@ -146,9 +151,7 @@ record JournalGroup(
     }
     out.putInt(start + SIZE_AT, content.bytes);
     int end = start + upToBlock(out.position() - start);
-    while (out.position() < end) {
-      out.put((byte) 0);
-    }
+    out.put(PADDING, 0, end - out.position());
     out.putInt(start + CRC_AT, crc(out, start, content.bytes));
   }
 

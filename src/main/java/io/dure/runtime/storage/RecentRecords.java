@@ -43,12 +43,26 @@ public final class RecentRecords {
     bytes += span.sizeBytes();
     loopBudget.take(span.sizeBytes());
     while (size > 1 && (bytes > MAX_BYTES || loopBudget.isOver())) {
-      bytes -= at(0).sizeBytes();
-      loopBudget.giveBack(at(0).sizeBytes());
-      ring[head] = NOTHING;
-      head = (head + 1) & (ring.length - 1);
-      size--;
+      dropOldest();
     }
+  }
+
+  /** Drops the records before {@code end}, so that the garbage collector need not copy them. */
+  public void dropBefore(long end) {
+    while (size > 0 && at(0).end() <= end) {
+      dropOldest();
+    }
+    if (merged.isPresent() && merged.get().end() <= end) {
+      keepMerged(Optional.empty());
+    }
+  }
+
+  private void dropOldest() {
+    bytes -= at(0).sizeBytes();
+    loopBudget.giveBack(at(0).sizeBytes());
+    ring[head] = NOTHING;
+    head = (head + 1) & (ring.length - 1);
+    size--;
   }
 
   private static final BatchSpan NOTHING =

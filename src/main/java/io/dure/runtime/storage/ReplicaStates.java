@@ -359,7 +359,7 @@ public final class ReplicaStates {
     } finally {
       lock.unlock();
     }
-    flushes.submit(this::write, Runnable::run, this::written);
+    flushes.submitFirst(this::write, Runnable::run, this::written);
   }
 
   private void put(ReplicaStateEntry entry) {
@@ -420,7 +420,7 @@ public final class ReplicaStates {
       return;
     }
     if (more) {
-      flushes.submit(this::write, Runnable::run, this::written);
+      flushes.submitFirst(this::write, Runnable::run, this::written);
     }
     for (Change change : durable) {
       change.owner().execute(change.done());

@@ -231,19 +231,17 @@ class PartitionLogTest {
   }
 
   @Test
-  void logWithMuchToFlushGrowsWithoutZerosUntilThereIsLess() {
-    for (int i = 0; i < 4; i++) {
-      log.appendAsLeader(LogFixture.batch(1, 100_000, 0), 1, 0);
+  void aLogGrowsByWholeChunksThatBeginSmall() {
+    log.appendAsLeader(LogFixture.batch(1, 100, 0), 1, 0);
+    assertThat(disk.contents(FIRST)).hasSize(LogSettings.LEAST_CHUNK_BYTES);
+
+    for (int i = 1; i <= 40; i++) {
+      log.appendAsLeader(LogFixture.batch(1, i % 7 == 0 ? 200_000 : 15_000, 0), 1, 0);
     }
-    assertThat((long) disk.contents(FIRST).length).isEqualTo(log.sizeBytes());
 
-    LogFixture.flush(log);
-    log.appendAsLeader(LogFixture.batch(1, 100_000, 0), 1, 0);
-    assertThat((long) disk.contents(FIRST).length).isEqualTo(log.sizeBytes());
-
-    LogFixture.flush(log);
-    log.appendAsLeader(LogFixture.batch(1, 100_000, 0), 1, 0);
-    assertThat((long) disk.contents(FIRST).length).isGreaterThan(log.sizeBytes());
+    long chunks = Math.ceilDiv(log.sizeBytes(), LogSettings.LARGEST_CHUNK_BYTES);
+    assertThat(disk.contents(FIRST).length).isEqualTo(chunks * LogSettings.LARGEST_CHUNK_BYTES);
+    assertThat(log.readSpan(0, Integer.MAX_VALUE, 41).end()).isEqualTo(41);
   }
 
   @Test

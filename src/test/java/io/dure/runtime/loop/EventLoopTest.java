@@ -149,4 +149,20 @@ class EventLoopTest {
     await().atMost(Duration.ofSeconds(5)).until(() -> !fatal.isEmpty());
     assertThat(fatal.getFirst()).contains("broken");
   }
+
+  @Test
+  void aCancelledTimeoutDoesNotRun() throws InterruptedException {
+    loop.start();
+    var seen = new ArrayList<String>();
+    var last = new CountDownLatch(1);
+    loop.execute(() -> {
+      Runnable cancel = loop.scheduleTimeout(1, () -> seen.add("cancelled"));
+      loop.scheduleTimeout(1, () -> seen.add("kept"));
+      loop.schedule(2, last::countDown);
+      cancel.run();
+    });
+
+    assertThat(last.await(5, TimeUnit.SECONDS)).isTrue();
+    assertThat(seen).containsExactly("kept");
+  }
 }

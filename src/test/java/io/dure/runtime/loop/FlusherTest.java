@@ -67,6 +67,33 @@ class FlusherTest {
     }
   }
 
+  @Test
+  void whatAllPartitionsDependOnPassesTheLogsThatWait() {
+    try (Flusher flusher = new Flusher("test-flush", 1, (reason, _) -> fatal.add(reason))) {
+      var submitted = new CountDownLatch(2);
+      var order = new CopyOnWriteArrayList<String>();
+      flusher.submit(() -> meet(submitted), Runnable::run, () -> {});
+      flusher.submit(() -> order.add("log"), Runnable::run, () -> {});
+      flusher.submitFirst(() -> order.add("journal"), Runnable::run, () -> {});
+      submitted.countDown();
+
+      await().atMost(Duration.ofSeconds(5)).until(() -> order.size() == 2);
+      assertThat(order).containsExactly("journal", "log");
+    }
+  }
+
+  @Test
+  void aThreadTakesTheWorkThatFollowsItsOwn() {
+    try (Flusher flusher = new Flusher("test-flush", 4, (reason, _) -> fatal.add(reason))) {
+      var threads = new CopyOnWriteArrayList<Thread>();
+      Runnable work = () -> threads.add(Thread.currentThread());
+      flusher.submit(work, Runnable::run, () -> flusher.submit(work, Runnable::run, () -> {}));
+
+      await().atMost(Duration.ofSeconds(5)).until(() -> threads.size() == 2);
+      assertThat(threads.getLast()).isSameAs(threads.getFirst());
+    }
+  }
+
   private static void meet(CountDownLatch all) {
     all.countDown();
     try {

@@ -138,4 +138,37 @@ class JournaledRecordsTest {
     cluster.runForMs(3L * REST_MS);
     assertThat(isMarked(node)).isFalse();
   }
+
+  @Test
+  void manyLogsWithFewAppendsShareTheirFlushes() {
+    start(1);
+    NodeId node = cluster.voters().getFirst();
+    int partitions = 400;
+    topic = client.createTopic("many", partitions, 1);
+    long flushes = 0;
+    for (int round = 0; round < 4; round++) {
+      flushes = cluster.disk(node).flushes();
+      for (int i = 0; i < partitions; i++) {
+        client.send(client.awaitLeader(partition(i)), partition(i), "v");
+      }
+      cluster.runForMs(1_500);
+    }
+
+    assertThat(cluster.disk(node).flushes() - flushes).isLessThan(partitions / 4);
+    cluster.powerOff(node);
+    cluster.start(node);
+    for (int i = 0; i < partitions; i++) {
+      assertThat(client.values(client.awaitLeader(partition(i)), partition(i))).hasSize(4);
+    }
+  }
+
+  @Test
+  void aLargeBatchIsFlushedInItsLog() {
+    start(1);
+    String value = "x".repeat(ALWAYS.entryBytes() / 2);
+
+    client.produceUntilCommitted(partition(0), value);
+
+    assertThat(flushed(cluster.voters().getFirst()).remaining()).isGreaterThan(value.length());
+  }
 }

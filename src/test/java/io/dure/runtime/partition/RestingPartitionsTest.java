@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.log.settings.LogSettings;
 import io.dure.runtime.partition.Partitions.AppendOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -18,7 +19,7 @@ class RestingPartitionsTest {
   /** Five in 50 ms; all are looked at within a second. */
   private static final long ALL_AT_LEAST_MS = 1_500;
 
-  private static final int HELD_BYTES = 64 << 10;
+  private static final int HELD_BYTES = LogSettings.LEAST_CHUNK_BYTES;
 
   private final SimCluster cluster = new SimCluster(7, 1, 1);
   private final SimClient client = new SimClient(cluster);

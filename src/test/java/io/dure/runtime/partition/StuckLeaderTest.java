@@ -4,14 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import io.dure.metadata.PartitionImage;
+import io.dure.replication.ReplicaMessage;
+import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.Partitions.AppendOutcome;
 import io.dure.runtime.partition.Partitions.ReadOutcome;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Links between a leader and its followers are broken, while all of them reach the controller. */
@@ -132,5 +138,50 @@ class StuckLeaderTest {
       assertThat(client.read(leader, partition, 0)).isInstanceOf(ReadOutcome.Found.class);
     }
     assertThat(image(partition).epoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  void aLeaderWaitsLongerForFollowersThatWorkOnItsOtherPartitions() {
+    client.awaitServing();
+    TopicId topic = client.createTopic("busy", 8, 4);
+    var slow = new PartitionId(topic, 0);
+    NodeId leader = client.awaitLeader(slow);
+    PartitionId other =
+        IntStream.range(1, 8)
+            .mapToObj(index -> new PartitionId(topic, index))
+            .filter(each -> client.awaitLeader(each).equals(leader))
+            .findFirst()
+            .orElseThrow();
+    int epoch = image(slow).epoch();
+    cluster.lose(
+        message -> message instanceof PeerMessage.Replication(var id, var _) && id.equals(slow));
+    client.send(leader, slow, "waits");
+
+    long sinceMs = cluster.scheduler().nowMs();
+    for (int second = 0; second < 60 && image(slow).epoch() == epoch; second++) {
+      client.produceUntilCommitted(other, "goes on");
+      cluster.runForMs(1_000);
+    }
+
+    assertThat(cluster.scheduler().nowMs() - sinceMs).isBetween(30_000L, 40_000L);
+  }
+
+  @Test
+  void theFirstWriteAfterARestIsNotTakenForLost() {
+    PartitionId partition = partition();
+    NodeId leader = client.awaitLeader(partition);
+    cluster.runForMs(45_000);
+    var begins = new ArrayList<PeerMessage>();
+    cluster.lose(message ->
+        switch (message) {
+          case PeerMessage.Replication(var _, ReplicaMessage.Begin _) -> begins.add(message);
+          case PeerMessage.Replication(var id, ReplicaMessage.Acked _) -> id.equals(partition);
+          default -> false;
+        });
+
+    client.send(leader, partition, "second");
+
+    assertThat(cluster.runUntil("it begins anew", 2_000, () -> !begins.isEmpty()))
+        .isGreaterThan(ReplicaSettings.DEFAULT.recordsTimeoutMs() - 50);
   }
 }

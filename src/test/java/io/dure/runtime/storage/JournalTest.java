@@ -89,6 +89,29 @@ class JournalTest {
   }
 
   @Test
+  void aFileThatManyLogsNeedGrowsAndIsReadWhole() {
+    var disk = new SimDisk(new SimRng(1));
+    var settings = new JournalSettings(100_000, 1, 10_000);
+    Journal journal = Journal.open(disk, flushes, settings);
+    long mark = journal.newMark();
+    int logs = 3 * Journal.LOGS_PER_FILE;
+    List<Integer> newest = new ArrayList<>();
+    for (int round = 0; round < 5; round++) {
+      List<ByteBuffer> batch = List.of(ByteBuffer.allocate(4).putInt(0, round));
+      for (int i = 0; i < logs; i++) {
+        journal.add(log(i), mark, round + 1, batch, new HereLoop(), _ -> {});
+      }
+      flushes.runAll();
+      newest.add(journal.newest());
+    }
+    disk.crash();
+
+    assertThat(newest).as("70 KB in each round").containsExactly(1, 1, 1, 1, 2);
+    assertThat(values(Journal.open(disk, flushes, settings), logs - 1, mark))
+        .containsExactly(0, 1, 2, 3, 4);
+  }
+
+  @Test
   void aDeadProcessLeavesNothingToBeAppendedAgain() {
     var disk = new SimDisk(new SimRng(1));
     var life = new Life(disk);

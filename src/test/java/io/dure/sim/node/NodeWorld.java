@@ -33,7 +33,7 @@ import java.util.function.Supplier;
  */
 final class NodeWorld {
   /** Small files, so that they are soon used again. */
-  private static final JournalSettings JOURNAL = new JournalSettings(48 << 10, 2, 300);
+  private static final JournalSettings JOURNAL = new JournalSettings(48 << 10, 2, 400);
 
   private static final long TROUBLE_MS = Switches.ALWAYS_RECOVER ? 300 : 6_000;
 
@@ -302,7 +302,9 @@ final class NodeWorld {
       if (scheduler.nowUs() > untilUs) {
         throw new Violation("no progress: not within " + ms + " ms: " + what.get());
       }
-      scheduler.runForMs(5);
+      // Some conditions read all logs, so they are asked less often the longer it takes.
+      long waitedMs = ms - (untilUs - scheduler.nowUs()) / 1000;
+      scheduler.runForMs(Math.clamp(waitedMs / 10, 5, 50));
     }
   }
 
