@@ -82,6 +82,8 @@ public final class TestCluster implements AutoCloseable {
       }
       this.brokers = brokers;
       settings.put("group.initial.rebalance.delay.ms", "0");
+      // A new leader puts its first check up to one interval ahead, also right after passTime.
+      settings.put("log.retention.check.interval.ms", "1000");
     }
 
     /** A topic that is there when the cluster is started. */
