@@ -22,7 +22,7 @@ final class SendQueue {
    * Ranges of files are copied, too, in frames up to this size. Otherwise each range and each
    * header between them is a packet of its own, and wakes the client.
    */
-  private static final int COPIED_BYTES = 128 << 10;
+  private static final int COPIED_BYTES = SocketLoop.BUFFER_BYTES / 2;
 
   private final SocketLoop sockets;
   private final SocketLoop.Channel channel;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SocketLoop implements IoSource {
   private static final Logger log = LoggerFactory.getLogger(SocketLoop.class);
-  private static final int BUFFER_BYTES = 256 << 10;
+  static final int BUFFER_BYTES = 256 << 10;
   private static final long CHECK_EVERY_MS = 1_000;
 
   /** One socket and its handler. */

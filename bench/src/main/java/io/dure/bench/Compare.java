@@ -54,7 +54,7 @@ final class Compare implements Callable<Integer> {
       names = "--only",
       defaultValue = "",
       description = "Only measurements whose name has this regular expression, such as lz4.")
-  String only = "";
+  Pattern only = Pattern.compile("");
 
   @Option(names = "--short", description = "Everything in few minutes: short loads, little data.")
   boolean brief;
@@ -194,7 +194,7 @@ final class Compare implements Callable<Integer> {
       sync();
     }
     for (Row row : rows()) {
-      if (what.contains(row.what()) && Pattern.compile(only).matcher(row.name()).find()) {
+      if (what.contains(row.what()) && only.matcher(row.name()).find()) {
         turns(subjects, row);
       }
     }
@@ -231,7 +231,7 @@ final class Compare implements Callable<Integer> {
     produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
     produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
     rows.add(new Row("consume", "consume 1 KB", each -> each.loads().consume("warm-up")));
-    if (what.contains("produce") && only.isEmpty()) {
+    if (what.contains("produce") && only.pattern().isEmpty()) {
       rows.add(new Row("consume", "consume 100 B", each -> each.loads().consume("small")));
     }
     for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
@@ -269,14 +269,12 @@ final class Compare implements Callable<Integer> {
    * it.
    */
   private void turns(List<Subject> subjects, Row row) throws Exception {
-    // Making and deleting thousands of partitions takes Apache Kafka minutes.
-    int turns = row.what().equals("growth") || row.what().equals("partitions") ? 1 : runs;
-    for (int run = 0; run < turns; run++) {
+    for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
         if (row.what().equals("produce") && !brief) {
           FreeMemory.fetch();
         }
-        boolean profiled = profiler.isPresent() && run == turns - 1;
+        boolean profiled = profiler.isPresent() && run == runs - 1;
         note(subject, row.name(), profiled ? profile(subject, row) : row.load().run(subject));
         sync();
       }
@@ -328,7 +326,7 @@ final class Compare implements Callable<Integer> {
 
   /** Whether what happens after the loads is measured. */
   private boolean isWanted(String each) {
-    return what.contains(each) && only.isEmpty();
+    return what.contains(each) && only.pattern().isEmpty();
   }
 
   private void note(Subject subject, String name, Figures figures) {

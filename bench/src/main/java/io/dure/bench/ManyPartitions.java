@@ -91,7 +91,10 @@ final class ManyPartitions {
     }
   }
 
-  /** How long it takes until each partition that a killed broker led has acknowledged a record. */
+  /**
+   * How long it takes until each partition that a killed broker led has acknowledged a record, and
+   * until that broker is in sync again.
+   */
   private void failover(String topic, Figures figures) throws Exception {
     Map<Integer, List<Integer>> led = clients.ledPartitions(topic);
     int victim = led.keySet().iterator().next();

@@ -127,7 +127,10 @@ final class AssignedReplicas {
     }
   }
 
-  /** An election changes one partition of a topic that may have thousands. */
+  /**
+   * Applies what differs from {@code older}: an election changes one partition of a topic that may
+   * have thousands.
+   */
   private void onChangedTopic(TopicImage topic, ClusterImage older) {
     List<PartitionImage> before =
         older
@@ -182,8 +185,7 @@ final class AssignedReplicas {
   }
 
   private void onTopic(TopicImage topic) {
-    LogSettings settings = settingsOf(topic);
-    topic.partitions().forEach(partition -> onPartition(topic, partition, settings));
+    onChangedTopic(topic, ClusterImage.EMPTY);
   }
 
   private LogSettings settingsOf(TopicImage topic) {
@@ -317,7 +319,6 @@ final class AssignedReplicas {
             context.disk(), folder, topic.id(), leastEnd > 0, context.clock().plausibleWallMs())
         .map(old -> new PartitionId(old, partition.id().index()))
         .ifPresent(old -> context.states().forget(old, context.loop(), () -> {}));
-    boolean isNew = !context.disk().exists(folder);
     PartitionLog log =
         PartitionLog.open(
             context.disk(),
@@ -325,11 +326,7 @@ final class AssignedReplicas {
             settings,
             leastEnd,
             context.states().of(partition.id()).epoch());
-    if (isNew) {
-      PartitionFolders.markNew(context.disk(), folder, topic.id());
-    } else {
-      PartitionFolders.mark(context.disk(), folder, topic.id());
-    }
+    PartitionFolders.mark(context.disk(), folder, topic.id());
     return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, context, loopReplicas);
   }
 

@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * gaps.
  */
 final class JournaledAppends {
-
   /** Files of the journal that may be newer than the oldest one that has records of this log. */
   private static final int MOST_FILES_BEHIND = 2;
 

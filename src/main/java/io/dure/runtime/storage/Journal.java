@@ -179,7 +179,7 @@ public final class Journal {
 
   /**
    * Logs that need a file up to this number should be flushed now, so that the next file is free in
-   * time. That is the one before the newest, once a quarter of the newest is used.
+   * time. That is the one before the newest, once the newest has a quarter of its usual size.
    */
   public int wanted() {
     return wanted;
@@ -358,7 +358,7 @@ public final class Journal {
       lock.unlock();
     }
     file.limit(Math.min(times * settings.fileBytes(), disk.usableBytes() / SPACE_SHARE));
-    return times > 1 && file.fits(size);
+    return file.fits(size);
   }
 
   private void write(JournalFile file, List<Entry> entries, boolean ends) {

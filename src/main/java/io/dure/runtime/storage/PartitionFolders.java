@@ -189,8 +189,14 @@ public final class PartitionFolders {
    */
   public static void mark(Disk disk, String folder, TopicId topic) {
     String name = folder + "/" + MARK;
+    ByteBuffer id = ByteBuffer.allocate(16);
+    id.putLong(topic.value().getMostSignificantBits());
+    id.putLong(topic.value().getLeastSignificantBits());
+    String text =
+        "version: 0\ntopic_id: "
+            + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
     if (disk.exists(name)) {
-      if (text(disk, name).equals(markText(topic))) {
+      if (text(disk, name).equals(text)) {
         return;
       }
       disk.delete(name);
@@ -198,22 +204,9 @@ public final class PartitionFolders {
     if (holdsRecords(disk, folder)) {
       LOG.warn("{} is missing or damaged, and is written anew", name);
     }
-    markNew(disk, folder, topic);
-  }
-
-  /** As {@link #mark}, in a folder that is known to have no such file. */
-  public static void markNew(Disk disk, String folder, TopicId topic) {
-    try (DiskFile file = disk.open(folder + "/" + MARK)) {
-      file.write(0, ByteBuffer.wrap(markText(topic).getBytes(StandardCharsets.UTF_8)));
+    try (DiskFile file = disk.open(name)) {
+      file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
-  }
-
-  private static String markText(TopicId topic) {
-    ByteBuffer id = ByteBuffer.allocate(16);
-    id.putLong(topic.value().getMostSignificantBits());
-    id.putLong(topic.value().getLeastSignificantBits());
-    return "version: 0\ntopic_id: "
-        + Base64.getUrlEncoder().withoutPadding().encodeToString(id.array());
   }
 
   /**

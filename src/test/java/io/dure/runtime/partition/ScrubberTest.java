@@ -6,8 +6,10 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.host.ScrubTask;
 import io.dure.runtime.partition.Partitions.Failure;
 import io.dure.runtime.partition.Partitions.ReadOutcome;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -64,6 +66,29 @@ class ScrubberTest {
         () -> cluster.disk(leader).contents(SEGMENT)[IN_THE_RECORDS] == before[IN_THE_RECORDS]);
     assertThat(client.values(leader, partition)).containsExactly("first", "second");
     assertThat(failures(leader)).isEmpty();
+  }
+
+  @Test
+  void soonAfterAStartOnlyWhatItFoundIsRead() {
+    cluster.tuned(settings -> settings);
+    cluster.voters().forEach(cluster::kill);
+    cluster.startAll();
+    NodeId node = client.awaitLeader(written(3));
+    cluster.runForMs(2 * ScrubTask.FIRST_AFTER_MS);
+    assertThat(cluster.disk(node).bytesRead(SEGMENT).get(IN_THE_RECORDS)).isFalse();
+
+    cluster.runForMs(NodeSettings.REST_MS); // so that recovery does not read the records
+    cluster.kill(node);
+    byte before = cluster.disk(node).contents(SEGMENT)[IN_THE_RECORDS];
+    cluster.disk(node).flipBit(SEGMENT, IN_THE_RECORDS, 1);
+    cluster.start(node);
+
+    long tookMs =
+        cluster.runUntil(
+            "it is mended",
+            FOUND_WITHIN_MS,
+            () -> cluster.disk(node).contents(SEGMENT)[IN_THE_RECORDS] == before);
+    assertThat(tookMs).isGreaterThanOrEqualTo(ScrubTask.FIRST_AFTER_MS);
   }
 
   /** Its log never rests, and is too small for a recovery point of its own accord. */

@@ -303,8 +303,8 @@ final class NodeWorld {
         throw new Violation("no progress: not within " + ms + " ms: " + what.get());
       }
       // Some conditions read all logs, so they are asked less often the longer it takes.
-      long waitedMs = ms - (untilUs - scheduler.nowUs()) / 1000;
-      scheduler.runForMs(Math.clamp(waitedMs / 10, 5, 50));
+      long leftMs = (untilUs - scheduler.nowUs()) / 1000;
+      scheduler.runForMs(Math.clamp(Math.min((ms - leftMs) / 10, leftMs), 5, 50));
     }
   }
 
