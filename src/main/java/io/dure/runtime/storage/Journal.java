@@ -42,6 +42,7 @@ public final class Journal {
   private static final String NAME = "journal.";
   private static final int FILES = 4;
   private static final int GROUP_BYTES = 1 << 20;
+  private static final int EMPTY_GROUP_BYTES = JournalGroup.blockBytes(0);
 
   /**
    * A file may take its usual size once for each so many logs, up to {@link #MOST_GROWTH} times.
@@ -87,7 +88,7 @@ public final class Journal {
   private volatile boolean refuses;
 
   // Accessed only by the running task.
-  private ByteBuffer buffer = JournalGroup.buffer(JournalGroup.blockBytes(0));
+  private final GroupBuffers buffers = new GroupBuffers();
   private List<Waiting> writing = List.of();
   private OptionalInt written = OptionalInt.empty();
 
@@ -144,7 +145,7 @@ public final class Journal {
     files.stream()
         .filter(file -> file.number() == newest - 1 && !file.ended())
         .findFirst()
-        .ifPresent(file -> write(file, List.of(), true));
+        .ifPresent(file -> writeEmpty(file, true));
   }
 
   /**
@@ -322,9 +323,6 @@ public final class Journal {
    * @param size an upper bound of the bytes in the file
    */
   private void write(List<Entry> entries, int size) {
-    if (buffer.capacity() < size) {
-      buffer = JournalGroup.buffer(size);
-    }
     if (!makeRoom(current(), size) && !beginNext()) {
       refuses = true;
       return;
@@ -337,7 +335,7 @@ public final class Journal {
     } finally {
       lock.unlock();
     }
-    write(file, entries, false);
+    file.write(entries, neededFiles(), false, disk.cacheId(), buffers.next(size));
     written = OptionalInt.of(file.number());
     wanted = file.number() - (file.usedBytes() > settings.fileBytes() / 4 ? 1 : 2);
   }
@@ -361,8 +359,8 @@ public final class Journal {
     return file.fits(size);
   }
 
-  private void write(JournalFile file, List<Entry> entries, boolean ends) {
-    file.write(entries, neededFiles(), ends, disk.cacheId(), buffer);
+  private void writeEmpty(JournalFile file, boolean ends) {
+    file.write(List.of(), neededFiles(), ends, disk.cacheId(), buffers.next(EMPTY_GROUP_BYTES));
   }
 
   private Set<Integer> neededFiles() {
@@ -409,14 +407,14 @@ public final class Journal {
       return false;
     }
     Optional<JournalFile> before = newestFile();
-    before.ifPresent(file -> write(file, List.of(), false));
+    before.ifPresent(file -> writeEmpty(file, false));
     JournalFile next =
         free.orElseGet(() -> new JournalFile(disk.openForBlocks(newName()), settings.fileBytes()));
     int number = newest + 1;
     next.limit(settings.fileBytes());
-    next.begin(number, neededFiles(), disk.cacheId(), buffer);
+    next.begin(number, neededFiles(), disk.cacheId(), buffers.next(EMPTY_GROUP_BYTES));
     disk.flushFolder("");
-    before.ifPresent(file -> write(file, List.of(), true));
+    before.ifPresent(file -> writeEmpty(file, true));
     lock.lock();
     try {
       files.add(next);
@@ -510,7 +508,7 @@ public final class Journal {
   }
 
   private void shrink() {
-    write(current(), List.of(), false);
+    writeEmpty(current(), false);
     deleteFree();
     if (beginNext()) {
       deleteFree();
