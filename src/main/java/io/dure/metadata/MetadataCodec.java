@@ -308,7 +308,7 @@ public final class MetadataCodec {
   }
 
   private static NodeId node(MetadataBytes.Reader in) {
-    return new NodeId(in.intNumber());
+    return NodeId.of(in.intNumber());
   }
 
   private static PartitionId partition(MetadataBytes.Reader in) {

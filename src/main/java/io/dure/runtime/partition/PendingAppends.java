@@ -40,8 +40,8 @@ final class PendingAppends {
   private final Clock clock;
   // A repeated batch may wait for an end before that of newer appends, so it has a queue of its
   // own.
-  private final ArrayDeque<Waiting> appended = new ArrayDeque<>();
-  private final ArrayDeque<Waiting> repeated = new ArrayDeque<>();
+  private final ArrayDeque<Waiting> appended = new ArrayDeque<>(0);
+  private final ArrayDeque<Waiting> repeated = new ArrayDeque<>(0);
 
   /**
    * @param commits records the time from {@code sinceNs} to the commit

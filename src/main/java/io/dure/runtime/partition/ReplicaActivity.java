@@ -14,14 +14,18 @@ final class ReplicaActivity {
   /** A replica is busy for so long after its last event. */
   private static final long BUSY_MS = 2_000;
 
-  /** A resting replica is ticked at least this often. */
-  private static final long RESTING_TICK_MS = 10_000;
+  /** An idle replica has settled after this time: it has stored its end and reported its state. */
+  private static final long SETTLE_MS = 3_000;
+
+  /** A replica that has settled is ticked at least this often. */
+  private static final long SETTLED_TICK_MS = 10_000;
 
   private final ReplicaHost host;
   private final LoopContext context;
   private final Replica replica;
   private final GroupCommitLog groupCommitLog;
   private long busyUntilMs;
+  private boolean settled;
   private boolean resting;
   private long tickedMs;
 
@@ -36,6 +40,7 @@ final class ReplicaActivity {
   boolean onEvent(long nowMs) {
     boolean wasIdle = nowMs >= busyUntilMs;
     busyUntilMs = nowMs + BUSY_MS;
+    settled = false;
     resting = false;
     return wasIdle;
   }
@@ -49,6 +54,7 @@ final class ReplicaActivity {
 
   void onTick(long nowMs) {
     tickedMs = nowMs;
+    settled = nowMs >= busyUntilMs + SETTLE_MS && !isBusy(nowMs) && groupCommitLog.isIdle();
   }
 
   long sinceTickMs(long nowMs) {
@@ -57,7 +63,7 @@ final class ReplicaActivity {
 
   /** Whether it is time for the next tick of this idle replica. */
   boolean isTickDue(long nowMs) {
-    return !resting || sinceTickMs(nowMs) >= RESTING_TICK_MS || host.start().isRetentionDue(nowMs);
+    return !settled || sinceTickMs(nowMs) >= SETTLED_TICK_MS || host.start().isRetentionDue(nowMs);
   }
 
   /**

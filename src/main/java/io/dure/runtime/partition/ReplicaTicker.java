@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 
 /**
  * Ticks the replicas of one event loop: busy ones in every tick of the loop, idle ones about once a
- * second. Those that rest are left alone for longer while all brokers are within reach, as nothing
- * else could concern them without an event. Accessed only from that loop.
+ * second. Those that have settled are left alone for longer while all brokers are within reach, as
+ * nothing else could concern them without an event. Accessed only from that loop.
  */
 final class ReplicaTicker {
   /** An idle replica is ticked once in so many ticks of the loop. */
@@ -98,9 +98,9 @@ final class ReplicaTicker {
       boolean due = !calm || host.activity().isTickDue(nowMs);
       if (due && !busy.contains(host) && !host.isClosed()) {
         host.onTick(nowMs);
-        if (mayRest > 0 && host.activity().releaseIdleResources(nowMs)) {
-          mayRest--;
-        }
+      }
+      if (mayRest > 0 && host.activity().releaseIdleResources(nowMs)) {
+        mayRest--;
       }
     }
   }

@@ -18,8 +18,10 @@ public final class RecentRecords {
   /** Bound per partition. The oldest records are dropped first. */
   private static final int MAX_BYTES = 2 << 20;
 
+  private static final BatchSpan[] NO_SPANS = {};
+
   private final ByteBudget loopBudget;
-  private BatchSpan[] ring = new BatchSpan[8];
+  private BatchSpan[] ring = NO_SPANS;
   private int head;
   private int size;
   private long bytes;
@@ -69,7 +71,7 @@ public final class RecentRecords {
       new BatchSpan(ByteBuffer.allocate(0), 0, 1, List.of(new EpochHistory.Entry(0, 0)));
 
   public void clear() {
-    ring = new BatchSpan[8];
+    ring = NO_SPANS;
     head = 0;
     size = 0;
     loopBudget.giveBack(bytes);
@@ -152,7 +154,7 @@ public final class RecentRecords {
   }
 
   private void grow() {
-    BatchSpan[] larger = new BatchSpan[ring.length * 2];
+    BatchSpan[] larger = new BatchSpan[Math.max(8, ring.length * 2)];
     for (int i = 0; i < size; i++) {
       larger[i] = at(i);
     }

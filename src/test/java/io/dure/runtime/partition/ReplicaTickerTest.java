@@ -10,15 +10,13 @@ import org.junit.jupiter.api.Test;
 /** How often replicas are ticked that nobody uses. */
 class ReplicaTickerTest {
   private static final int PARTITIONS = 100;
-  private static final long REST_MS = 1_000;
 
-  /** A replica at rest is ticked every ten seconds, another idle one every second. */
+  /** A replica that has settled is ticked every ten seconds, another idle one every second. */
   private static final long OFTEN_MS = 1_500;
 
   private static final long SELDOM_MS = 10_000;
 
-  private final SimCluster cluster =
-      new SimCluster(7, 3, 1).tuned(settings -> settings.withRestMs(REST_MS)).startAll();
+  private final SimCluster cluster = new SimCluster(7, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
 
   private long notTickedFor(NodeId node, long ms) {
@@ -30,7 +28,7 @@ class ReplicaTickerTest {
   }
 
   @Test
-  void restingReplicasAreLeftAloneUntilABrokerIsOutOfReach() {
+  void idleReplicasAreLeftAloneUntilABrokerIsOutOfReach() {
     client.awaitServing();
     client.createTopic("quiet", PARTITIONS, 3);
     NodeId node = cluster.voters().getFirst();
