@@ -2,6 +2,9 @@ package io.dure.runtime.host;
 
 import io.dure.base.PartitionId;
 import io.dure.log.FlushTicket;
+import io.dure.log.PartitionLog;
+import io.dure.log.format.EpochHistory;
+import io.dure.replication.ReplicaMessage;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -21,6 +24,7 @@ public final class DurableEndMarker {
     void write(long end, Runnable done);
   }
 
+  private final PartitionLog log;
   private final EndWriter writer;
   private final Consumer<FlushTicket> flushed;
 
@@ -35,9 +39,13 @@ public final class DurableEndMarker {
   /** Number of writes that flushes have waited for. Only the last one lets a flush pass. */
   private int firstWrites;
 
+  /** Whether a message waits until it is durable that the log may be empty. */
+  private boolean emptying;
+
   public DurableEndMarker(
-      PartitionId partition, LoopContext context, Consumer<FlushTicket> flushed) {
+      PartitionId partition, PartitionLog log, LoopContext context, Consumer<FlushTicket> flushed) {
     this(
+        log,
         context.states().leastEnd(partition),
         (end, done) -> context.states().held(partition, end, context.loop(), done),
         flushed);
@@ -46,7 +54,8 @@ public final class DurableEndMarker {
   /**
    * @param end the end that is stored now; 0 if the log was empty
    */
-  DurableEndMarker(long end, EndWriter writer, Consumer<FlushTicket> flushed) {
+  DurableEndMarker(PartitionLog log, long end, EndWriter writer, Consumer<FlushTicket> flushed) {
+    this.log = log;
     this.written = end;
     this.writer = writer;
     this.flushed = flushed;
@@ -59,24 +68,61 @@ public final class DurableEndMarker {
    * @param end everything below it is durable and committed. It is 0 if the log was truncated to
    *     nothing, but also while the first flush still waits: its records count from when that is
    *     passed on, and must not be taken for records that never were.
-   * @param empty whether the log has no records. If it had some whose flush still waits, they were
-   *     cut
    */
-  public long joining(long end, boolean empty) {
-    if (empty) {
-      waiting = Optional.empty();
+  public long joining(long end) {
+    if (log.endOffset() == 0) {
+      waiting = Optional.empty(); // its records were cut
     }
     written = waiting.isPresent() ? Math.max(1, end) : end;
     return written;
   }
 
   /**
+   * Whether a message has to wait, because it has the log cut to nothing. It is first stored that
+   * the log may be empty: a start right after the cut would otherwise take it for lost. Such
+   * records were never committed, as a leader lacks them. Should they stay all the same, the
+   * replica joins an epoch before they count, which stores the end again.
+   *
+   * @param epoch the replica's epoch
+   * @param again delivers the message again. Not called for one that arrives while another one
+   *     waits; the replica asks for it again
+   */
+  public boolean delays(ReplicaMessage message, int epoch, Runnable again) {
+    if (!(message instanceof ReplicaMessage.Begin begin) || !empties(begin, epoch)) {
+      return false;
+    }
+    if (!emptying && written == 1) {
+      emptying = true;
+      written = 0;
+      writer.write(
+          0,
+          () -> {
+            emptying = false;
+            again.run();
+          });
+    }
+    return emptying;
+  }
+
+  private boolean empties(ReplicaMessage.Begin begin, int epoch) {
+    EpochHistory own = log.history();
+    return begin.epoch() >= epoch
+        && begin.epoch() > own.lastEpoch()
+        && own.end() > 0
+        && own.start() == 0
+        && begin.startLog().start() == 0
+        && own.commonEndWith(begin.startLog()) == 0;
+  }
+
+  /**
    * Passes the first flush on only when it is remembered durably that there was one, and later ones
-   * at once.
+   * at once. A flush from before a cut is no first one: its records may be gone.
    */
   public void flushed(FlushTicket ticket) {
     if (ticket.end() == 0) {
       waiting = Optional.empty();
+      flushed.accept(ticket);
+    } else if (ticket.generation() != log.generation()) {
       flushed.accept(ticket);
     } else if (waiting.isPresent()) {
       waiting = Optional.of(ticket);

@@ -94,7 +94,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     this.completeness = CompletenessReporter.ofMetadata(log);
     previousIncarnations.onSnapshot(stored.snapshot());
     this.rememberedVoters = image().voters();
-    this.durableEnd = new DurableEndMarker(PartitionId.METADATA, context, this::onFlushed);
+    this.durableEnd = new DurableEndMarker(PartitionId.METADATA, log, context, this::onFlushed);
     this.groupCommitLog =
         new GroupCommitLog(
             context,
@@ -229,6 +229,9 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     }
     if (message instanceof ReplicaMessage.ResetLog resetLog) {
       snapshotter.onReset(from, resetLog);
+      return;
+    }
+    if (durableEnd.delays(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
       return;
     }
     boolean mayLack = message instanceof ReplicaMessage.Acknowledged && !isIncomplete();

@@ -78,8 +78,7 @@ final class QuorumEffects {
     Runnable done = () -> host.onPersisted(state);
     if (state.joinedEpoch() >= 0 && state.joinedEpoch() == state.epoch()) {
       host.committed().joining();
-      boolean empty = groupCommitLog.log().endOffset() == 0;
-      long held = durableEnd.joining(quorum.replica().committedDurableEnd(), empty);
+      long held = durableEnd.joining(quorum.replica().committedDurableEnd());
       context.states().persist(state, held, context.loop(), done);
     } else {
       context.states().persist(state, context.loop(), done);

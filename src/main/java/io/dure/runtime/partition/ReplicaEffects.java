@@ -99,7 +99,7 @@ final class ReplicaEffects {
   private void persist(ReplicaState state) {
     Runnable done = () -> host.onPersisted(state);
     if (state.joinedEpoch() == state.epoch()) {
-      long held = durableEnd.joining(host.committedDurableEnd(), host.log().endOffset() == 0);
+      long held = durableEnd.joining(host.committedDurableEnd());
       context.states().persist(id, state, held, context.loop(), done);
     } else {
       context.states().persist(id, state, context.loop(), done);

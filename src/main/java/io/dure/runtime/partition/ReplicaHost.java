@@ -74,7 +74,7 @@ public final class ReplicaHost {
     this.beganEmpty = log.endOffset() == 0;
     this.context = context;
     this.loopReplicas = loopReplicas;
-    this.durableEnd = new DurableEndMarker(id, context, this::onFlushed);
+    this.durableEnd = new DurableEndMarker(id, log, context, this::onFlushed);
     String folder = PartitionFolders.name(topicName, id.index());
     this.groupCommitLog = new GroupCommitLog(context, folder, log, durableEnd::flushed, this::fail);
     this.early = new EarlyAcknowledgements(this, context, groupCommitLog, durableEnd);
@@ -292,6 +292,9 @@ public final class ReplicaHost {
         && !context.diskSpace().acceptsReplication(append.records().sizeBytes())) {
       return;
     }
+    if (closed || durableEnd.delays(message, replica.epoch(), () -> onMessage(from, message))) {
+      return;
+    }
     boolean mayLack =
         message instanceof ReplicaMessage.Acknowledged && !replica.state().isIncomplete();
     long acknowledged = stuckLeader.acknowledged();
@@ -355,7 +358,7 @@ public final class ReplicaHost {
 
   /**
    * Called about every 50 ms while the host is busy, about every second while it is idle, and more
-   * seldom while it rests.
+   * seldom after some seconds of that.
    */
   void onTick(long nowMs) {
     activity.onTick(nowMs);

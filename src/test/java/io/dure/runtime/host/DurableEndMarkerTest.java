@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
+import io.dure.log.format.EpochHistory;
 import io.dure.log.settings.LogSettings;
+import io.dure.replication.ReplicaMessage.Begin;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.util.ArrayDeque;
@@ -23,6 +25,7 @@ class DurableEndMarkerTest {
       PartitionLog.open(new SimDisk(new SimRng(1)), "t-0", LogSettings.DEFAULT);
   private final DurableEndMarker marker =
       new DurableEndMarker(
+          log,
           0,
           (end, done) -> {
             written.add(end);
@@ -59,7 +62,7 @@ class DurableEndMarkerTest {
   void anEpochThatIsJoinedMeanwhileDoesNotMakeTheLogEmpty() {
     marker.flushed(upTo(3));
 
-    assertThat(marker.joining(0, false)).isEqualTo(1);
+    assertThat(marker.joining(0)).isEqualTo(1);
     flushes.remove().run();
     assertThat(passed).containsExactly(3L);
   }
@@ -68,7 +71,7 @@ class DurableEndMarkerTest {
   void aLogThatIsTruncatedToNothingIsEmptyUntilItIsFlushedAgain() {
     marker.flushed(upTo(3));
     marker.flushed(upTo(0));
-    assertThat(marker.joining(0, true)).isZero();
+    assertThat(marker.joining(0)).isZero();
 
     marker.flushed(upTo(2));
     assertThat(written).containsExactly(1L, 1L);
@@ -82,14 +85,56 @@ class DurableEndMarkerTest {
   @Test
   void whatWasCutBeforeItsFirstFlushCountedIsForgotten() {
     marker.flushed(upTo(3));
+    log.truncateTo(0);
 
-    assertThat(marker.joining(0, true)).isZero();
+    assertThat(marker.joining(0)).isZero();
     flushes.remove().run();
     assertThat(passed).isEmpty();
 
     marker.flushed(upTo(2));
     flushes.remove().run();
     assertThat(passed).containsExactly(2L);
+  }
+
+  @Test
+  void aLogIsCutToNothingOnlyWhenItIsDurableThatItMayBeEmpty() {
+    marker.flushed(upTo(3));
+    flushes.remove().run();
+    var begin = new Begin(2, EpochHistory.EMPTY.append(1, 5));
+    var delivered = new ArrayList<String>();
+
+    assertThat(marker.delays(begin, 2, () -> delivered.add("first"))).isTrue();
+    assertThat(marker.delays(begin, 2, () -> delivered.add("repeated"))).isTrue();
+    assertThat(written).containsExactly(1L, 0L);
+    assertThat(delivered).isEmpty();
+
+    flushes.remove().run();
+    assertThat(delivered).containsExactly("first");
+    assertThat(marker.delays(begin, 2, () -> {})).isFalse();
+  }
+
+  @Test
+  void recordsThatMayBeCommittedAreNotForgotten() {
+    marker.flushed(upTo(3));
+    flushes.remove().run();
+
+    var ofFormerLeader = new Begin(1, EpochHistory.EMPTY);
+    var ofOwnRecords = new Begin(0, EpochHistory.EMPTY);
+    var withSomeOfThem = new Begin(2, EpochHistory.EMPTY.append(0, 1));
+    assertThat(marker.delays(ofFormerLeader, 2, () -> {})).isFalse();
+    assertThat(marker.delays(ofOwnRecords, 0, () -> {})).isFalse();
+    assertThat(marker.delays(withSomeOfThem, 2, () -> {})).isFalse();
+    assertThat(written).containsExactly(1L);
+  }
+
+  @Test
+  void aFlushOfRecordsThatWereCutMeanwhileIsNoFirstOne() {
+    FlushTicket underWay = upTo(3);
+    log.truncateTo(0);
+
+    marker.flushed(underWay);
+
+    assertThat(written).isEmpty();
   }
 
   @Test
