@@ -3,6 +3,7 @@ package io.dure.sim;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringWriter;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -10,6 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
@@ -18,7 +22,11 @@ import javax.tools.ToolProvider;
  * sabotage/*.patch} for the cores, and each in the folder of another {@link Level}, is applied to
  * copies of the files that it changes. These are compiled, and run in place of the built classes
  * seed by seed until an invariant is violated. Fails if a patch does not apply or no seed finds the
- * violation: then the simulator does not test that rule any more.
+ * violation: then the simulator does not test that rule any more. It also fails if that seed
+ * violates an invariant without the patch.
+ *
+ * <p>Above its diff a patch may name a seed to be tried first ({@code Seed: 17}), and system
+ * properties that make its fault likelier ({@code With: sim.memory=true}).
  *
  * <p>{@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}; the root
  * of the project is {@code -Ddure.root}, or the current folder.
@@ -116,6 +124,7 @@ public final class SabotageMain {
 
   private static String sabotage(Path root, Path patch, int seeds) throws Exception {
     Path work = Files.createTempDirectory("dure-sabotage");
+    var before = (Properties) System.getProperties().clone();
     try {
       Level level = Level.of(patch);
       List<Path> sources = copyPatched(root, work, patch);
@@ -133,10 +142,38 @@ public final class SabotageMain {
             case TXN -> Math.min(seeds, TXN_SEEDS);
             case OFFSETS, GROUPS, COMPACTION, NODES -> Math.min(seeds, NODE_SEEDS);
           };
-      String found = firstViolation(work.resolve("classes"), level, most);
-      return found.isEmpty() ? "NOT CAUGHT in " + most + " seeds" : "caught by " + found;
+      LongStream first = header(patch, "Seed: ").mapToLong(Long::parseLong);
+      header(patch, "With: ")
+          .map(each -> each.split("="))
+          .forEach(each -> System.setProperty(each[0], each[1]));
+      return verdict(work, level, LongStream.concat(first, LongStream.range(0, most)))
+          .orElse("NOT CAUGHT in " + most + " seeds");
     } finally {
+      System.setProperties(before);
       delete(work);
+    }
+  }
+
+  private static Stream<String> header(Path patch, String key) throws IOException {
+    return Files.readAllLines(patch).stream()
+        .filter(line -> line.startsWith(key))
+        .map(line -> line.substring(key.length()).strip());
+  }
+
+  /** Empty if no seed violates an invariant. */
+  private static Optional<String> verdict(Path work, Level level, LongStream seeds)
+      throws Exception {
+    try (var patched = loader(List.of(work.resolve("classes")));
+        var whole = loader(List.of())) {
+      for (long seed : seeds.toArray()) {
+        Optional<String> found = violation(patched, level, seed);
+        if (found.isPresent()) {
+          return violation(whole, level, seed)
+              .map(also -> "FAILS WITHOUT THE PATCH, seed %d: %s".formatted(seed, also))
+              .or(() -> Optional.of("caught by seed %d: %s".formatted(seed, found.get())));
+        }
+      }
+      return Optional.empty();
     }
   }
 
@@ -181,15 +218,28 @@ public final class SabotageMain {
     }
   }
 
-  private static String firstViolation(Path classes, Level level, int seeds) throws Exception {
-    List<URL> where = new ArrayList<>(List.of(classes.toUri().toURL()));
-    for (String each : System.getProperty("java.class.path").split(":")) {
-      where.add(Path.of(each).toUri().toURL());
+  /** Loads all classes anew, as they read system properties once. */
+  private static URLClassLoader loader(List<Path> first) throws IOException {
+    List<Path> all = new ArrayList<>(first);
+    Stream.of(System.getProperty("java.class.path").split(":")).map(Path::of).forEach(all::add);
+    List<URL> where = new ArrayList<>();
+    for (Path each : all) {
+      where.add(each.toUri().toURL());
     }
-    try (var loader =
-        new URLClassLoader(where.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-      return (String)
-          loader.loadClass(level.entry).getMethod("firstViolation", int.class).invoke(null, seeds);
+    return new URLClassLoader(where.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+  }
+
+  private static Optional<String> violation(ClassLoader loader, Level level, long seed)
+      throws ReflectiveOperationException {
+    try {
+      loader.loadClass(level.entry).getMethod("check", long.class).invoke(null, seed);
+      return Optional.empty();
+    } catch (InvocationTargetException e) {
+      Throwable why = e.getCause();
+      if (!(why instanceof RuntimeException || why instanceof AssertionError)) {
+        throw e;
+      }
+      return why.toString().replace(Violation.class.getName() + ": ", "").lines().findFirst();
     }
   }
 

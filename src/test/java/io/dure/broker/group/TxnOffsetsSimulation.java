@@ -120,18 +120,9 @@ public final class TxnOffsetsSimulation {
     }
   }
 
-  /**
-   * Runs seeds until an invariant is violated, and describes the violation; empty if there is none.
-   */
-  public static String firstViolation(int seeds) {
-    for (long seed = 0; seed < seeds; seed++) {
-      try {
-        run(seed);
-      } catch (RuntimeException | AssertionError e) {
-        return "transactional offsets, seed %d: %s".formatted(seed, e);
-      }
-    }
-    return "";
+  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    run(seed);
   }
 
   /** Returns the number of acknowledged commits in transactions. */

@@ -8,6 +8,7 @@ import io.dure.runtime.Node;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.storage.PartitionFolders;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Looks into a node of the simulator between two turns of its loops. */
@@ -22,6 +23,7 @@ public final class NodeProbe {
    * @param durablyJoined the same as it would be after a power cut now
    * @param ledEpoch -1: it does not lead
    * @param commitQuorum of the newest epoch known to the node
+   * @param lacks why its own files tell that records are missing
    */
   public record Replica(
       PartitionId partition,
@@ -34,7 +36,8 @@ public final class NodeProbe {
       int ledEpoch,
       int commitQuorum,
       boolean open,
-      long highWatermark) {}
+      long highWatermark,
+      Optional<String> lacks) {}
 
   /**
    * Who votes as a node's metadata log says.
@@ -65,7 +68,8 @@ public final class NodeProbe {
             metadata.ledEpoch(),
             metadata.quorum().voters().size() / 2 + 1,
             metadata.controller().isActive(),
-            metadata.highWatermark()));
+            metadata.highWatermark(),
+            metadata.log().lacks()));
     for (LoopReplicas loopReplicas : node.shards()) {
       for (ReplicaHost host : loopReplicas.hosts()) {
         look.accept(
@@ -80,7 +84,10 @@ public final class NodeProbe {
                 host.partition().ledEpoch(),
                 host.partition().image().commitQuorum(),
                 host.partition().isOpened(),
-                host.partition().highWatermark()));
+                host.partition().highWatermark(),
+                host.log()
+                    .lacks()
+                    .or(() -> host.incomplete().filter(why -> why.contains("journal")))));
       }
     }
   }

@@ -2,7 +2,6 @@ package io.dure.sim.core;
 
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
-import io.dure.sim.Violation;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -20,21 +19,13 @@ public final class CoreSimulation {
   }
 
   /**
-   * Runs seeds until an invariant is violated, and returns the violation; empty if there is none.
-   * Called by {@link io.dure.sim.SabotageMain}, in a class loader of its own.
+   * Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}; {@code
+   * -Dsim.only=quorum} leaves the other simulation out.
    */
-  public static String firstViolation(int seeds) {
-    for (long seed = 0; seed < seeds; seed++) {
-      for (Simulation simulation : all()) {
-        try {
-          simulation.run(seed, Trace.NOBODY);
-        } catch (RuntimeException e) {
-          String what = e instanceof Violation ? e.getMessage() : e.toString();
-          return "%s, seed %d: %s".formatted(simulation.name(), seed, what);
-        }
-      }
-    }
-    return "";
+  public static void check(long seed) {
+    all().stream()
+        .filter(each -> System.getProperty("sim.only", each.name()).equals(each.name()))
+        .forEach(each -> each.run(seed, Trace.NOBODY));
   }
 
   private static Simulation of(String name, CoreWorld.Kind kind) {

@@ -20,7 +20,7 @@ class CoreSimulationTest {
 
   @Test
   void theQuorumKeepsWhatWasCommittedThroughEverySeed() {
-    runAll("quorum", 688, 3315, 3555);
+    runAll("quorum", 688, 3315, 3555, 6840);
   }
 
   @Test

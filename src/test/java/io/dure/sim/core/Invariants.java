@@ -4,9 +4,11 @@ import io.dure.base.NodeId;
 import io.dure.replication.Appointment;
 import io.dure.sim.Invariant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The conditions that must hold at every moment, under any schedule and faults. */
 final class Invariants {
@@ -17,6 +19,7 @@ final class Invariants {
         new OneLeaderPerEpoch(),
         new LeaderHoldsAllCommitted(committed),
         new WrittenOnce(),
+        new VotersChangeInOpenEpochs(),
         new HighWatermarkNeverFalls(),
         new CommittedPrefixNeverChanges(committed),
         new CommittedIsDurableOnQuorum(committed));
@@ -108,6 +111,31 @@ final class Invariants {
       return same
           ? Optional.empty()
           : Optional.of("%s at %s: %s, elsewhere %s".formatted(node.id(), place, writing, known));
+    }
+  }
+
+  /**
+   * Otherwise two leaders could change the same voters in different ways, and both changes could
+   * win an election. Only a rare schedule lets it come to that.
+   */
+  static final class VotersChangeInOpenEpochs implements Invariant<Fact> {
+    private final Set<Integer> opened = new HashSet<>();
+
+    @Override
+    public String name() {
+      return "voters change only in an open epoch";
+    }
+
+    @Override
+    public Optional<String> brokenBy(Fact fact) {
+      if (fact instanceof Fact.Opened(var _, var appointment)) {
+        opened.add(appointment.epoch());
+      }
+      return fact instanceof Fact.Wrote(SimNode node, long offset)
+              && VoterValues.isOne(node.log().valueAt(offset))
+              && !opened.contains(node.log().epochAt(offset))
+          ? Optional.of("%s in epoch %d".formatted(node.id(), node.log().epochAt(offset)))
+          : Optional.empty();
     }
   }
 

@@ -45,7 +45,8 @@ final class OlderDisk {
   void backUp(SimNode node, SimRng rng) {
     if (rng.chance(500) && node.running() && node.brain() instanceof QuorumBrain brain) {
       List<NodeId> voters = brain.quorum().voters();
-      if (voters.contains(node.id())) {
+      // A voter waits only for those that its log names, so only they can be witnesses.
+      if (voters.contains(node.id()) && brain.isDurablyOfItsVoters()) {
         backups.put(
             node, new Backup(node.log().durable(), node.durableState(), node.life(), voters));
       }

@@ -78,6 +78,18 @@ final class QuorumBrain implements Brain {
     return sets;
   }
 
+  /** Whether a start from what is durable would find the voters that this process knows. */
+  boolean isDurablyOfItsVoters() {
+    SimLog.Content durable = node.log().durable();
+    List<NodeId> voters = votersAt(durable.start());
+    for (long offset = durable.start(); offset < durable.end(); offset++) {
+      if (VoterValues.isOne(durable.values()[(int) offset])) {
+        voters = VoterValues.voters(durable.values()[(int) offset]);
+      }
+    }
+    return Set.copyOf(voters).equals(Set.copyOf(quorum.voters()));
+  }
+
   private List<NodeId> votersAt(long end) {
     return node.world().committedVoters(end).orElse(founders);
   }

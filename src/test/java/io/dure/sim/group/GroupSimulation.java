@@ -42,21 +42,9 @@ public final class GroupSimulation {
             rng.pick(List.of(0, 20, 100)));
   }
 
-  /**
-   * Runs seeds until an invariant is violated, and returns the violation; empty if there is none.
-   */
-  public static String firstViolation(int seeds) {
-    for (long seed = 0; seed < seeds; seed++) {
-      try {
-        run(seed);
-      } catch (AssertionError | RuntimeException e) {
-        return "seed "
-            + seed
-            + ": "
-            + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      }
-    }
-    return "";
+  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    run(seed);
   }
 
   public static void run(long seed) {

@@ -39,6 +39,8 @@ final class Durability {
   /** The same with what was only in memory, and had been told to leaders, too. */
   private final Map<NodeId, List<DiskCopy>> lostFromMemory = new HashMap<>();
 
+  private final Set<NodeId> everLost = new HashSet<>();
+
   Durability(Map<NodeId, SimDisk> disks) {
     this.disks = disks;
   }
@@ -110,8 +112,14 @@ final class Durability {
    * for what they commit a moment later.
    */
   void damaged(NodeId node) {
+    everLost.add(node);
     lost.put(node, disks.get(node).copy());
     lostFromMemory.put(node, new ArrayList<>(List.of(disks.get(node).copyWithUnflushed())));
+  }
+
+  /** Whether the disk has ever lost something, also at the hands of a simulated person. */
+  boolean hasLost(NodeId node) {
+    return everLost.contains(node);
   }
 
   /** Its memory is about to be lost, perhaps before it has copied what its disk had lost. */
@@ -172,6 +180,17 @@ final class Durability {
     return Segments.in(
         files(node, partition, folder),
         () -> journals.batches(disks.get(node)::durableFile, partition, folder));
+  }
+
+  /** The largest base offset that the node's journal would bring back after a power cut, or -1. */
+  long lastJournaled(NodeId node, PartitionId partition, String folder) {
+    long last = -1;
+    for (ByteBuffer bytes : journals.batches(disks.get(node)::durableFile, partition, folder)) {
+      for (int at = 0; at < bytes.limit(); at += Batch.sizeAt(bytes, at)) {
+        last = Math.max(last, Batch.baseAt(bytes, at));
+      }
+    }
+    return last;
   }
 
   private Segments segments(DiskCopy copy, PartitionId partition, String folder) {

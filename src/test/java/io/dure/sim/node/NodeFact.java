@@ -9,6 +9,14 @@ import java.util.List;
 sealed interface NodeFact {
   PartitionId partition();
 
+  /**
+   * The replica's log was opened.
+   *
+   * @param damaged whether the node's disk has ever lost something that was durable
+   */
+  record Found(Life life, PartitionId partition, boolean damaged, NodeProbe.Replica replica)
+      implements NodeFact {}
+
   /** The replica leads another epoch from now on. */
   record Led(Life life, PartitionId partition, int epoch, NodeProbe.Replica replica)
       implements NodeFact {}

@@ -10,6 +10,7 @@ import io.dure.sim.node.NodeFact.Decided;
 import io.dure.sim.node.NodeFact.Deleted;
 import io.dure.sim.node.NodeFact.Dropped;
 import io.dure.sim.node.NodeFact.EndTold;
+import io.dure.sim.node.NodeFact.Found;
 import io.dure.sim.node.NodeFact.Led;
 import io.dure.sim.node.NodeFact.Lost;
 import io.dure.sim.node.NodeFact.Moved;
@@ -32,6 +33,8 @@ final class NodeInvariants {
         new LeaderHoldsAllCommitted(committed),
         new HighWatermarkNeverFalls(),
         new CommittedIsNeverCut(),
+        new CutNeverReturns(durability),
+        new OnlyDamageIsLoss(),
         new CommittedIsDurableOnQuorum(durability),
         new CommittedNeverChanges(committed),
         new OffsetsWithoutGaps(committed),
@@ -136,6 +139,52 @@ final class NodeInvariants {
           ? Optional.of(
               "%s cut to %d, %d were committed"
                   .formatted(life, replica.log().endOffset(), highWatermark))
+          : Optional.empty();
+    }
+  }
+
+  /** Not from the journal either. An incomplete replica copies its log again anyway. */
+  static final class CutNeverReturns implements Invariant<NodeFact> {
+    private final Durability durability;
+
+    CutNeverReturns(Durability durability) {
+      this.durability = durability;
+    }
+
+    @Override
+    public String name() {
+      return "what is cut cannot return";
+    }
+
+    @Override
+    public Optional<String> brokenBy(NodeFact fact) {
+      if (!(fact instanceof Cut(Life life, PartitionId partition, var _, var replica))
+          || replica.lacks().isPresent()
+          || replica.durablyJoined() < 0) {
+        return Optional.empty();
+      }
+      long last = durability.lastJournaled(life.node(), partition, replica.folder());
+      return last < replica.log().endOffset()
+          ? Optional.empty()
+          : Optional.of(
+              "%s cut to %d, its journal has %d".formatted(life, replica.log().endOffset(), last));
+    }
+  }
+
+  /**
+   * No kill and no power cut makes a replica take itself for damaged. It would count for nothing,
+   * and its partition could stop for one more fault.
+   */
+  static final class OnlyDamageIsLoss implements Invariant<NodeFact> {
+    @Override
+    public String name() {
+      return "a log lacks records only after damage";
+    }
+
+    @Override
+    public Optional<String> brokenBy(NodeFact fact) {
+      return fact instanceof Found(Life life, var _, boolean damaged, var replica) && !damaged
+          ? replica.lacks().map(why -> life + ": " + why)
           : Optional.empty();
     }
   }

@@ -2,7 +2,6 @@ package io.dure.sim.node;
 
 import io.dure.sim.Simulation;
 import io.dure.sim.Trace;
-import io.dure.sim.Violation;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -52,17 +51,8 @@ public final class NodeSimulation implements Simulation {
         others);
   }
 
-  /** Runs seeds until something breaks and says what; empty when nothing does. */
-  public static String firstViolation(int seeds) {
-    NodeSimulation simulation = new NodeSimulation();
-    for (long seed = 0; seed < seeds; seed++) {
-      try {
-        simulation.run(seed, Trace.NOBODY);
-      } catch (RuntimeException | AssertionError e) {
-        String what = e instanceof Violation ? e.getMessage() : e.toString();
-        return "%s, seed %d: %s".formatted(simulation.name(), seed, what);
-      }
-    }
-    return "";
+  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    new NodeSimulation().run(seed, Trace.NOBODY);
   }
 }

@@ -173,6 +173,7 @@ final class Observer {
     if (last == null || last.host != replica.host()) {
       last = new Seen(replica.host());
       before.put(partition, last);
+      tell(new NodeFact.Found(life, partition, durability.hasLost(life.node()), replica));
     }
     boolean isCut = replica.log().generation() != last.generation;
     if (isCut) {

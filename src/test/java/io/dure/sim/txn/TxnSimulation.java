@@ -15,21 +15,8 @@ public final class TxnSimulation implements Simulation {
     return new TxnWorld(seed, sink).run();
   }
 
-  /**
-   * Runs seeds until an invariant is violated, and returns the violation; empty if there is none.
-   * Called by {@link io.dure.sim.SabotageMain}.
-   */
-  public static String firstViolation(int seeds) {
-    for (long seed = 0; seed < seeds; seed++) {
-      try {
-        new TxnSimulation().run(seed, Trace.NOBODY);
-      } catch (RuntimeException | AssertionError e) {
-        return "seed "
-            + seed
-            + ": "
-            + String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-      }
-    }
-    return "";
+  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
+  public static void check(long seed) {
+    new TxnSimulation().run(seed, Trace.NOBODY);
   }
 }
