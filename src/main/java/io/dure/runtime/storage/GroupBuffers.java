@@ -9,10 +9,10 @@ import java.nio.ByteBuffer;
  */
 final class GroupBuffers {
   /** With half of it, a processor with 32 MiB of shared cache still has some of the old bytes. */
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int RING_BYTES = 8 << 20;
 
-  /** The ring grows to so many times the largest group, so that an idle node has a small one. */
-  private static final int GROUPS = 64;
+  /** Until a group has this size, the ring is not worth its memory. */
+  private static final int LARGE_GROUP_BYTES = 32 << 10;
 
   private ByteBuffer ring = JournalGroup.buffer(JournalGroup.BLOCK_BYTES);
 
@@ -23,7 +23,7 @@ final class GroupBuffers {
    */
   ByteBuffer next(int bytes) {
     if (ring.remaining() < bytes) {
-      int wanted = Math.max(bytes, Math.min(MOST_BYTES, Integer.highestOneBit(bytes) * GROUPS));
+      int wanted = bytes < LARGE_GROUP_BYTES ? bytes : Math.max(bytes, RING_BYTES);
       ring = ring.capacity() < wanted ? JournalGroup.buffer(wanted) : ring.clear();
     }
     ByteBuffer buffer = ring.slice(ring.position(), bytes);
