@@ -17,6 +17,7 @@ public final class BrokerFork {
 
   private final List<String> command;
   private final Path log;
+  private List<String> wrapper = List.of();
   private Process process;
   private CompletableFuture<String> ready = new CompletableFuture<>();
 
@@ -151,10 +152,19 @@ public final class BrokerFork {
   }
 
   /**
+   * @param prefix a command that replaces itself by the broker's, from now on
+   */
+  void restartBy(List<String> prefix) {
+    wrapper = prefix;
+    restart();
+  }
+
+  /**
    * @param arguments for this run only; they take precedence
    */
   void restart(List<String> arguments) {
-    List<String> all = new ArrayList<>(command);
+    List<String> all = new ArrayList<>(wrapper);
+    all.addAll(command);
     all.addAll(arguments);
     ready = new CompletableFuture<>();
     process = launch(all, log);

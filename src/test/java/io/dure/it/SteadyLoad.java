@@ -20,6 +20,7 @@ final class SteadyLoad implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final String topic;
+  private final String key;
   private final int partitions;
   private final long pauseMs;
   private final KafkaProducer<String, String> producer;
@@ -42,6 +43,20 @@ final class SteadyLoad implements AutoCloseable {
    */
   SteadyLoad(
       String bootstrap, Map<String, String> security, String topic, int partitions, long pauseMs) {
+    this(bootstrap, security, topic, partitions, pauseMs, 0);
+  }
+
+  /**
+   * @param keyBytes makes the records larger
+   */
+  SteadyLoad(
+      String bootstrap,
+      Map<String, String> security,
+      String topic,
+      int partitions,
+      long pauseMs,
+      int keyBytes) {
+    this.key = "k".repeat(keyBytes);
     this.topic = topic;
     this.partitions = partitions;
     this.pauseMs = pauseMs;
@@ -58,7 +73,7 @@ final class SteadyLoad implements AutoCloseable {
       String value = Integer.toString(i);
       long sentNs = System.nanoTime();
       producer.send(
-          new ProducerRecord<>(topic, i % partitions, "", value),
+          new ProducerRecord<>(topic, i % partitions, key, value),
           (_, error) -> {
             if (error == null) {
               acknowledged.add(value);

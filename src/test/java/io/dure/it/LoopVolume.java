@@ -1,0 +1,103 @@
+package io.dure.it;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * An ext4 file system in a file, which can lose all that is only in the page cache. The test is
+ * skipped if this user may not mount one.
+ */
+record LoopVolume(Path image, Path path) implements AutoCloseable {
+  private static final long BYTES = 8L << 30;
+
+  /** Linux's request to stop a file system at once, and its flag to write nothing before that. */
+  private static final long EXT4_IOC_SHUTDOWN = 0x8004587DL;
+
+  private static final int NO_LOG_FLUSH = 2;
+
+  static LoopVolume mount(Path folder) throws Exception {
+    var volume = new LoopVolume(folder.resolve("image"), folder.resolve("volume"));
+    Files.createDirectories(volume.path);
+    try (var sparse = new RandomAccessFile(volume.image.toFile(), "rw")) {
+      sparse.setLength(BYTES);
+    }
+    boolean may =
+        run("unshare", "--mount", "true")
+            && run("mkfs.ext4", "-q", volume.image.toString())
+            && volume.mountImage();
+    assumeTrue(may, "skipped: this user may not mount a file system");
+    return volume;
+  }
+
+  private boolean mountImage() throws InterruptedException {
+    return run("mount", "-o", "loop", image.toString(), path.toString());
+  }
+
+  /**
+   * Drops what was not written to the device, and mounts the file system again. No process may use
+   * it. Returns a prefix for commands that has them see another start of the machine.
+   */
+  List<String> cutPower() throws Throwable {
+    // The request would stop whatever file system has the path.
+    assertThat(Files.getAttribute(path, "unix:dev"))
+        .isNotEqualTo(Files.getAttribute(image, "unix:dev"));
+    shutDown();
+    assertThat(run("umount", path.toString()) && mountImage()).as("mounted again").isTrue();
+    String bootId = UUID.randomUUID().toString();
+    Path file = Files.writeString(image.resolveSibling(bootId), bootId + "\n");
+    return List.of(
+        "unshare",
+        "--mount",
+        "sh",
+        "-c",
+        "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"",
+        file.toString());
+  }
+
+  private void shutDown() throws Throwable {
+    MethodHandle open = function("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
+    MethodHandle ioctl =
+        function("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS));
+    MethodHandle close = function("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
+    try (Arena memory = Arena.ofConfined()) {
+      int folder = (int) open.invoke(memory.allocateFrom(path.toString()), 0);
+      MemorySegment flags = memory.allocateFrom(JAVA_INT, NO_LOG_FLUSH);
+      int result = (int) ioctl.invoke(folder, EXT4_IOC_SHUTDOWN, flags);
+      assertThat((int) close.invoke(folder)).isZero();
+      assertThat(result).as("the file system is shut down").isZero();
+    }
+  }
+
+  private static MethodHandle function(String name, FunctionDescriptor signature) {
+    Linker linker = Linker.nativeLinker();
+    return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), signature);
+  }
+
+  @Override
+  public void close() throws InterruptedException {
+    run("umount", path.toString());
+  }
+
+  private static boolean run(String... command) throws InterruptedException {
+    try {
+      return new ProcessBuilder(command).redirectErrorStream(true).start().waitFor() == 0;
+    } catch (IOException notInstalled) {
+      return false;
+    }
+  }
+}
