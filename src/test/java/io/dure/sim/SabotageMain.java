@@ -3,7 +3,9 @@ package io.dure.sim;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.StringWriter;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -26,7 +28,9 @@ import javax.tools.ToolProvider;
  * violates an invariant without the patch.
  *
  * <p>Above its diff a patch may name a seed to be tried first ({@code Seed: 17}), and system
- * properties that make its fault likelier ({@code With: sim.memory=true}).
+ * properties that make its fault likelier ({@code With: sim.memory=true}). If random schedules
+ * hardly ever reach its fault, it names a test with a schedule that does ({@code Test:
+ * io.dure.SomeTest#method}).
  *
  * <p>{@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}; the root
  * of the project is {@code -Ddure.root}, or the current folder.
@@ -67,6 +71,36 @@ public final class SabotageMain {
           .filter(level -> patch.getParent().endsWith(level.folder))
           .findFirst()
           .orElseThrow();
+    }
+  }
+
+  /** Something that throws if the classes of a loader violate a rule. */
+  private record Trial(String name, Run run) {
+    interface Run {
+      void in(ClassLoader loader) throws ReflectiveOperationException;
+    }
+
+    static Trial ofSeed(Level level, long seed) {
+      return new Trial(
+          "seed " + seed,
+          loader ->
+              loader.loadClass(level.entry).getMethod("check", long.class).invoke(null, seed));
+    }
+
+    /**
+     * @param test CLASS#METHOD, of a test that needs no parameters and no set-up
+     */
+    static Trial ofTest(String test) {
+      String[] parts = test.split("#");
+      return new Trial(
+          "the test " + parts[1],
+          loader -> {
+            Constructor<?> make = loader.loadClass(parts[0]).getDeclaredConstructor();
+            Method method = make.getDeclaringClass().getDeclaredMethod(parts[1]);
+            make.setAccessible(true);
+            method.setAccessible(true);
+            method.invoke(make.newInstance());
+          });
     }
   }
 
@@ -142,11 +176,15 @@ public final class SabotageMain {
             case TXN -> Math.min(seeds, TXN_SEEDS);
             case OFFSETS, GROUPS, COMPACTION, NODES -> Math.min(seeds, NODE_SEEDS);
           };
-      LongStream first = header(patch, "Seed: ").mapToLong(Long::parseLong);
       header(patch, "With: ")
           .map(each -> each.split("="))
           .forEach(each -> System.setProperty(each[0], each[1]));
-      return verdict(work, level, LongStream.concat(first, LongStream.range(0, most)))
+      Stream<Trial> tests = header(patch, "Test: ").map(Trial::ofTest);
+      Stream<Trial> random =
+          Stream.concat(
+                  header(patch, "Seed: ").map(Long::valueOf), LongStream.range(0, most).boxed())
+              .map(seed -> Trial.ofSeed(level, seed));
+      return verdict(work, Stream.concat(tests, random).toList())
           .orElse("NOT CAUGHT in " + most + " seeds");
     } finally {
       System.setProperties(before);
@@ -160,17 +198,16 @@ public final class SabotageMain {
         .map(line -> line.substring(key.length()).strip());
   }
 
-  /** Empty if no seed violates an invariant. */
-  private static Optional<String> verdict(Path work, Level level, LongStream seeds)
-      throws Exception {
+  /** Empty if no trial violates anything. */
+  private static Optional<String> verdict(Path work, List<Trial> trials) throws Exception {
     try (var patched = loader(List.of(work.resolve("classes")));
         var whole = loader(List.of())) {
-      for (long seed : seeds.toArray()) {
-        Optional<String> found = violation(patched, level, seed);
+      for (Trial trial : trials) {
+        Optional<String> found = violation(patched, trial);
         if (found.isPresent()) {
-          return violation(whole, level, seed)
-              .map(also -> "FAILS WITHOUT THE PATCH, seed %d: %s".formatted(seed, also))
-              .or(() -> Optional.of("caught by seed %d: %s".formatted(seed, found.get())));
+          return violation(whole, trial)
+              .map(also -> "FAILS WITHOUT THE PATCH, %s: %s".formatted(trial.name(), also))
+              .or(() -> Optional.of("caught by %s: %s".formatted(trial.name(), found.get())));
         }
       }
       return Optional.empty();
@@ -229,10 +266,10 @@ public final class SabotageMain {
     return new URLClassLoader(where.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
-  private static Optional<String> violation(ClassLoader loader, Level level, long seed)
+  private static Optional<String> violation(ClassLoader loader, Trial trial)
       throws ReflectiveOperationException {
     try {
-      loader.loadClass(level.entry).getMethod("check", long.class).invoke(null, seed);
+      trial.run().in(loader);
       return Optional.empty();
     } catch (InvocationTargetException e) {
       Throwable why = e.getCause();

@@ -23,6 +23,7 @@ public final class NodeProbe {
    * @param durablyJoined the same as it would be after a power cut now
    * @param ledEpoch -1: it does not lead
    * @param commitQuorum of the newest epoch known to the node
+   * @param heldEnd what it counts as flushed (exclusive)
    * @param lacks why its own files tell that records are missing
    */
   public record Replica(
@@ -37,6 +38,7 @@ public final class NodeProbe {
       int commitQuorum,
       boolean open,
       long highWatermark,
+      long heldEnd,
       Optional<String> lacks) {}
 
   /**
@@ -69,6 +71,7 @@ public final class NodeProbe {
             metadata.quorum().voters().size() / 2 + 1,
             metadata.controller().isActive(),
             metadata.highWatermark(),
+            metadata.quorum().replica().flushedEnd(),
             metadata.log().lacks()));
     for (LoopReplicas loopReplicas : node.shards()) {
       for (ReplicaHost host : loopReplicas.hosts()) {
@@ -85,6 +88,7 @@ public final class NodeProbe {
                 host.partition().image().commitQuorum(),
                 host.partition().isOpened(),
                 host.partition().highWatermark(),
+                host.replica().flushedEnd(),
                 host.log()
                     .lacks()
                     .or(() -> host.incomplete().filter(why -> why.contains("journal")))));

@@ -17,6 +17,14 @@ sealed interface NodeFact {
   record Found(Life life, PartitionId partition, boolean damaged, NodeProbe.Replica replica)
       implements NodeFact {}
 
+  /**
+   * The replica after a turn in which it had not joined its epoch.
+   *
+   * @param joinedEnd where its log ended when it last had joined one in this life, or 0
+   */
+  record Joining(Life life, PartitionId partition, long joinedEnd, NodeProbe.Replica replica)
+      implements NodeFact {}
+
   /** The replica leads another epoch from now on. */
   record Led(Life life, PartitionId partition, int epoch, NodeProbe.Replica replica)
       implements NodeFact {}

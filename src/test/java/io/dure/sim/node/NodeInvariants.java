@@ -11,6 +11,7 @@ import io.dure.sim.node.NodeFact.Deleted;
 import io.dure.sim.node.NodeFact.Dropped;
 import io.dure.sim.node.NodeFact.EndTold;
 import io.dure.sim.node.NodeFact.Found;
+import io.dure.sim.node.NodeFact.Joining;
 import io.dure.sim.node.NodeFact.Led;
 import io.dure.sim.node.NodeFact.Lost;
 import io.dure.sim.node.NodeFact.Moved;
@@ -35,6 +36,7 @@ final class NodeInvariants {
         new CommittedIsNeverCut(),
         new CutNeverReturns(durability),
         new OnlyDamageIsLoss(),
+        new JoinsWithFlushedRecords(),
         new CommittedIsDurableOnQuorum(durability),
         new CommittedNeverChanges(committed),
         new OffsetsWithoutGaps(committed),
@@ -185,6 +187,27 @@ final class NodeInvariants {
     public Optional<String> brokenBy(NodeFact fact) {
       return fact instanceof Found(Life life, var _, boolean damaged, var replica) && !damaged
           ? replica.lacks().map(why -> life + ": " + why)
+          : Optional.empty();
+    }
+  }
+
+  /**
+   * After all machines have lost their memory, the replica with the newest joined epoch leads. It
+   * must not lack what it copied for that epoch, which others had flushed long before.
+   */
+  static final class JoinsWithFlushedRecords implements Invariant<NodeFact> {
+    @Override
+    public String name() {
+      return "what is copied in order to join counts only when flushed";
+    }
+
+    @Override
+    public Optional<String> brokenBy(NodeFact fact) {
+      return fact instanceof Joining(Life life, var _, long joinedEnd, var replica)
+              && replica.heldEnd() > Math.max(joinedEnd, replica.log().flushedEnd())
+          ? Optional.of(
+              "%s counts %d, flushed are %d"
+                  .formatted(life, replica.heldEnd(), replica.log().flushedEnd()))
           : Optional.empty();
     }
   }

@@ -29,6 +29,8 @@ final class Observer {
     private long highWatermark;
     private int ledEpoch = -1;
     private boolean open;
+    private boolean joined;
+    private long joinedEnd;
     private long generation;
     private long cleanedEnd;
     private List<NodeId> voters = List.of();
@@ -175,6 +177,7 @@ final class Observer {
       before.put(partition, last);
       tell(new NodeFact.Found(life, partition, durability.hasLost(life.node()), replica));
     }
+    lookAtJoin(life, replica, last);
     boolean isCut = replica.log().generation() != last.generation;
     if (isCut) {
       last.generation = replica.log().generation();
@@ -228,6 +231,16 @@ final class Observer {
     if (replica.highWatermark() != last.highWatermark) {
       moved(life, replica, last);
     }
+  }
+
+  private void lookAtJoin(Life life, NodeProbe.Replica replica, Seen last) {
+    boolean joined = replica.durablyJoined() == replica.epoch();
+    if (joined || last.joined) {
+      last.joinedEnd = replica.log().endOffset();
+    } else {
+      tell(new NodeFact.Joining(life, replica.partition(), last.joinedEnd, replica));
+    }
+    last.joined = joined;
   }
 
   /** With the records goes what only others knew to be deleted. */
