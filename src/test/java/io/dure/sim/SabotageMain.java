@@ -11,6 +11,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -88,18 +89,20 @@ public final class SabotageMain {
     }
 
     /**
-     * @param test CLASS#METHOD, of a test that needs no parameters and no set-up
+     * @param test CLASS#METHOD of a test that needs no set-up, and the numbers that it takes
      */
     static Trial ofTest(String test) {
-      String[] parts = test.split("#");
+      String[] parts = test.split("[# ]");
       return new Trial(
           "the test " + parts[1],
           loader -> {
             Constructor<?> make = loader.loadClass(parts[0]).getDeclaredConstructor();
-            Method method = make.getDeclaringClass().getDeclaredMethod(parts[1]);
+            Object[] numbers = Stream.of(parts).skip(2).map(Integer::valueOf).toArray();
+            Class<?>[] types = Collections.nCopies(numbers.length, int.class).toArray(Class[]::new);
+            Method method = make.getDeclaringClass().getDeclaredMethod(parts[1], types);
             make.setAccessible(true);
             method.setAccessible(true);
-            method.invoke(make.newInstance());
+            method.invoke(make.newInstance(), numbers);
           });
     }
   }
