@@ -35,8 +35,8 @@ final class Profiler {
   }
 
   /**
-   * Writes, for each of the processes that still runs, a page with the flame graph and a text file
-   * with one line for each stack.
+   * Writes, for each of the processes that still runs, a page with the flame graph, a picture of
+   * it, and a text file with one line for each stack.
    */
   void stop(List<Long> pids, String title) throws Exception {
     String name = title.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-");
@@ -45,6 +45,8 @@ final class Profiler {
         Path file = folder.resolve(name + "." + (i + 1));
         tell(pids.get(i), "dump,collapsed,file=" + file + ".txt");
         tell(pids.get(i), "stop,flamegraph,simple,title=" + name + ",file=" + file + ".html");
+        List<String> stacks = Files.readAllLines(Path.of(file + ".txt"));
+        Files.writeString(Path.of(file + ".svg"), FlameGraph.svg(title, stacks));
       }
     }
   }
