@@ -41,6 +41,9 @@ final class EarlyAcknowledgements implements FlushDelay {
   /** Whether the machine has lost its memory, and the replica was not complete since. */
   private boolean memoryLost;
 
+  /** Until the first flush, a mark that an earlier process has removed may return. */
+  private boolean folderFlushed;
+
   private boolean due;
 
   EarlyAcknowledgements(
@@ -168,6 +171,7 @@ final class EarlyAcknowledgements implements FlushDelay {
 
   /** Everything before {@code end} is flushed. */
   void flushed(long end) {
+    folderFlushed = true;
     journaled.ifPresent(it -> it.flushed(end));
     boolean outdated = !mark.isDurable() || isJournal() == staysInMemory();
     if (outdated
@@ -210,7 +214,7 @@ final class EarlyAcknowledgements implements FlushDelay {
    */
   @Override
   public void beforeCut() {
-    if (!memoryLost && (isJournal() || mark.mayReturn())) {
+    if (!memoryLost && (isJournal() || mark.mayReturn() || !folderFlushed)) {
       log().flushRecords();
       mark.clearThrough();
       context.journal().forget(host.id());
