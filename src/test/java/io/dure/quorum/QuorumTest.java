@@ -139,6 +139,23 @@ class QuorumTest {
         .contains(new QuorumEffect.Persist(state(11, 3, THREE)));
   }
 
+  /** It may have voted in epoch 4, of which the leader of epoch 3 knows nothing yet. */
+  @Test
+  void whoHasLostItsPromisesJoinsNothingUntilTheOthersHaveToldTheirEpochs() {
+    Quorum quorum = voter(QuorumState.UNKNOWN, EpochHistory.EMPTY);
+    tick(quorum, 0);
+
+    fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
+    quorum.step(new QuorumEvent.Received(TWO, new QuorumMessage.VoteResponse(3, true, false)));
+    assertThat(quorum.replica().state().isIncomplete()).isTrue();
+
+    quorum.step(new QuorumEvent.Received(THREE, new QuorumMessage.VoteResponse(4, true, false)));
+    assertThat(quorum.replica().state()).isEqualTo(new ReplicaState(4, ReplicaState.INCOMPLETE));
+
+    fromLeader(quorum, THREE, new ReplicaMessage.Begin(4, EpochHistory.EMPTY));
+    assertThat(quorum.replica().state()).isEqualTo(new ReplicaState(4, 4));
+  }
+
   @Test
   void soundsOutTheOthersBeforeItStands() {
     Quorum quorum = voter(state(3, 3), LOG);

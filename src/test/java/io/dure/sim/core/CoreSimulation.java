@@ -18,14 +18,9 @@ public final class CoreSimulation {
         of("replication", CoreWorld.Kind.PARTITION), of("quorum", CoreWorld.Kind.QUORUM));
   }
 
-  /**
-   * Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}; {@code
-   * -Dsim.only=quorum} leaves the other simulation out.
-   */
+  /** Runs a seed, and throws what it violates. For {@link io.dure.sim.SabotageMain}. */
   public static void check(long seed) {
-    all().stream()
-        .filter(each -> System.getProperty("sim.only", each.name()).equals(each.name()))
-        .forEach(each -> each.run(seed, Trace.NOBODY));
+    all().forEach(simulation -> simulation.run(seed, Trace.NOBODY));
   }
 
   private static Simulation of(String name, CoreWorld.Kind kind) {
