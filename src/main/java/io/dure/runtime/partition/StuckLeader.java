@@ -27,6 +27,10 @@ final class StuckLeader {
   private final LoopReplicas loopReplicas;
   private int epoch = -1;
   private long acknowledged;
+
+  /** Whether all was well at the last tick, which is long ago if the replica was idle. */
+  private boolean committed;
+
   private long tickMs;
   private long reportAtMs;
   private long patientUntilMs;
@@ -43,7 +47,7 @@ final class StuckLeader {
     long acknowledgedNow = leadership.acknowledged();
     boolean commits =
         host.partition().enoughReachable() && (acknowledgedNow != acknowledged || !awaitsCommit());
-    if (commits || host.partition().ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
+    if (commits || committed || host.partition().ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
       reportAtMs = nowMs + AFTER_MS;
       patientUntilMs = reportAtMs + BUSY_FOLLOWERS_MS;
     } else if (nowMs >= reportAtMs && enoughLive() && !waitsForBusyFollowers(nowMs)) {
@@ -52,6 +56,7 @@ final class StuckLeader {
     }
     epoch = host.partition().ledEpoch();
     acknowledged = acknowledgedNow;
+    committed = commits;
     tickMs = nowMs;
   }
 
