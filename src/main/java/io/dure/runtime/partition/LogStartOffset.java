@@ -286,6 +286,17 @@ final class LogStartOffset {
     }
   }
 
+  /**
+   * A follower begins to copy. It may have lost its log since it confirmed the start, and a copy
+   * begins with a whole batch. So it has to confirm the start again.
+   */
+  void onFollowerBegan(NodeId follower) {
+    if (durableStarts.containsKey(follower)) {
+      durableStarts.remove(follower);
+      send(follower);
+    }
+  }
+
   void onLeads() {
     durableStarts = Map.of();
     if (groupCommitLog.log().startOffset() > 0) {

@@ -299,6 +299,9 @@ public final class ReplicaHost {
         message instanceof ReplicaMessage.Acknowledged && !replica.state().isIncomplete();
     long acknowledged = stuckLeader.acknowledged();
     on(new ReplicaEvent.Received(from, message));
+    if (message instanceof ReplicaMessage.Began) {
+      start.onFollowerBegan(from);
+    }
     if (stuckLeader.acknowledged() > acknowledged) {
       loopReplicas.onFollowerProgress(from);
     }
