@@ -110,6 +110,27 @@ class UnflushedRecordsTest {
   }
 
   @Test
+  void afterAllHaveLostTheirMemoryALaterEpochCountsMoreThanALongerLog() {
+    start(3);
+    NodeId former = client.awaitLeader(partition);
+    List<NodeId> others = cluster.voters().stream().filter(id -> !id.equals(former)).toList();
+    others.forEach(other -> cluster.cut(former, other));
+    for (int i = 0; i < 20; i++) {
+      client.send(former, partition, "never committed");
+    }
+    cluster.runForMs(FLUSHED_MS);
+    cluster.powerOff(former);
+    commit(2);
+    cluster.runForMs(FLUSHED_MS);
+
+    others.forEach(cluster::powerOff);
+    cluster.mendAll();
+    cluster.voters().forEach(cluster::start);
+
+    assertThat(values()).isEqualTo(committed);
+  }
+
+  @Test
   void aLogThatRestsIsNotDoubted() {
     start(1);
     NodeId node = cluster.voters().getFirst();
