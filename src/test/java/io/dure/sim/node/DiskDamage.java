@@ -8,6 +8,7 @@ import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -116,6 +117,7 @@ enum DiskDamage {
   private static final int LONGEST_BYTES = 4096;
   private static final int MOST_ROTTEN = 5;
   private static final int HEADER_BYTES = 61;
+  private static final int LENGTH_AT = 8;
   private static final int LENGTH_STARTS_AT = 12;
   private static final int CHECKED_FROM = 17;
   private static final String NOTHING = "has nothing to lose";
@@ -170,6 +172,7 @@ enum DiskDamage {
       return NOTHING;
     }
     var rotten = new ArrayList<String>();
+    var lengthHit = new HashMap<String, Boolean>();
     for (int i = 0; i <= rng.below(MOST_ROTTEN); i++) {
       String file = rng.pick(segments);
       int[] batches = batches(disk.contents(file));
@@ -180,7 +183,12 @@ enum DiskDamage {
       int inBatch = at - IntStream.of(batches).filter(batch -> batch <= at).max().orElseThrow();
       // An epoch that is a little later may be true.
       boolean mayBeTrue = inBatch == 14 || inBatch == 15;
-      if (!mayBeTrue && !(covered && inBatch < CHECKED_FROM)) {
+      // With a wrong length and a wrong checksum, a batch looks like one that was never finished.
+      String batch = file + " " + (at - inBatch);
+      boolean inLength = inBatch >= LENGTH_AT && inBatch < LENGTH_STARTS_AT;
+      boolean looksTorn = lengthHit.getOrDefault(batch, inLength) != inLength;
+      if (!mayBeTrue && !looksTorn && !(covered && inBatch < CHECKED_FROM)) {
+        lengthHit.put(batch, inLength);
         disk.flipBit(file, at, rng.below(8));
         rotten.add("%d of %s".formatted(at, file));
       }
