@@ -36,7 +36,7 @@ final class TornWrite {
         && BatchFormat.sizeBytes(header, 0) >= BatchFormat.HEADER_BYTES) {
       end = start + BatchFormat.sizeBytes(header, 0);
     }
-    return (end > fileBytes || hasUnwrittenSector(file, start, end))
+    return (end > fileBytes || hasUnwrittenSector(file, start, end, expectedOffset))
         && !isWhole(file, start, expectedOffset);
   }
 
@@ -48,7 +48,7 @@ final class TornWrite {
   private static boolean isWhole(DiskFile file, long start, long offset) {
     ByteBuffer header = read(file, start, BatchFormat.HEADER_BYTES);
     if (header.limit() < BatchFormat.HEADER_BYTES
-        || hasUnwrittenSector(file, start, start + BatchFormat.HEADER_BYTES)) {
+        || hasUnwrittenSector(file, start, start + BatchFormat.HEADER_BYTES, offset)) {
       return false; // the length itself was never written
     }
     long wanted = BatchFormat.crcOf(header, 0);
@@ -82,8 +82,13 @@ final class TornWrite {
         || (next.remaining() == Long.BYTES && next.getLong(0) == nextOffset);
   }
 
-  private static boolean hasUnwrittenSector(DiskFile file, long start, long end) {
-    long at = start;
+  /**
+   * A batch may begin so late in a sector that only leading zeros of its offset stand there. That
+   * sector reads the same whether it was written or not, so it explains nothing.
+   */
+  private static boolean hasUnwrittenSector(DiskFile file, long start, long end, long offset) {
+    long inFirst = SECTOR_BYTES - start % SECTOR_BYTES;
+    long at = inFirst <= Long.numberOfLeadingZeros(offset) / Byte.SIZE ? start + inFirst : start;
     while (at < end) {
       long next = (at / SECTOR_BYTES + 1) * SECTOR_BYTES;
       if (isZero(read(file, at, (int) (next - at)))) {

@@ -98,6 +98,26 @@ class DamagedLogTest {
     assertThat(log.lacks()).isPresent();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4, 7})
+  void leadingZerosOfAnOffsetAreNoUnwrittenSector(int inFirstSector) {
+    int valueBytes = 400;
+    while (BatchFormat.sizeBytes(LogFixture.batch(1, valueBytes, 1), 0) != 512 - inFirstSector) {
+      valueBytes++;
+    }
+    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log.appendAsLeader(LogFixture.batch(1, valueBytes, 1), 1, 0);
+    log.appendAsLeader(LogFixture.batch(1, valueBytes, 2), 1, 0);
+    LogFixture.flush(log);
+    disk.crashProcess();
+    disk.flipBit(FIRST, 700, 1);
+
+    PartitionLog again = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+
+    assertThat(again.endOffset()).isEqualTo(1);
+    assertThat(again.lacks()).isPresent();
+  }
+
   @Test
   void aLengthThatWasNeverWrittenIsATornWrite() {
     int valueBytes = 400;
