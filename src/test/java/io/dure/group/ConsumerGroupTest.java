@@ -306,6 +306,19 @@ class ConsumerGroupTest {
   }
 
   @Test
+  void theLateEndOfAFormerConnectionShortensNoSession() {
+    join("a");
+    int epoch = join("b").memberEpoch();
+
+    connectionOver("a", "a former heartbeat");
+    pass(4_000);
+    live("b", epoch);
+    pass(3_000);
+
+    assertThat(described().members()).hasSize(2);
+  }
+
+  @Test
   void aStaticMemberMayDieAndComeBack() {
     ask(beat("a", 0, Optional.of("one"), Optional.of("t"), "", Optional.of(PartitionSet.NONE)));
     join("b");

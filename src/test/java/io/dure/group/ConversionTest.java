@@ -14,6 +14,8 @@ import io.dure.group.consumer.TopicRights;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.wire.Blob;
+import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,6 +81,10 @@ class ConversionTest {
   // ---- members of the classic protocol
 
   private long join(String memberId) {
+    return join(memberId, Scene.subscription("t"));
+  }
+
+  private long join(String memberId, Blob subscription) {
     return ask(
         new GroupCommand.Join(
             "g",
@@ -89,7 +95,7 @@ class ConversionTest {
             10_000,
             60_000,
             "consumer",
-            List.of(new Protocol("range", Scene.subscription("t"))),
+            List.of(new Protocol("range", subscription)),
             false,
             true));
   }
@@ -250,6 +256,19 @@ class ConversionTest {
     assertThat(joined(waits).error()).isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(commit(member)).isEqualTo(WireError.NONE);
     assertThat(joined(join(member.memberId())).error()).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void aCooperativeMemberKeepsWhatItHasYetToGiveUp() {
+    var owningBoth = new RecordWriter().int16(1).int32(1).string("t").int32(-1);
+    owningBoth.int32(1).string("t").int32(2).int32(0).int32(1);
+    GroupAnswer.Joined member = joined(join(settled().memberId(), Blob.of(owningBoth.toArray())));
+    assertThat(sync(member, PartitionSet.of(T, 0)).error()).isEqualTo(WireError.NONE);
+
+    HeartbeatResponse answer = beat("new", 0);
+
+    assertThat(answer.error()).isEqualTo(WireError.NONE);
+    assertThat(answer.assignment()).contains(PartitionSet.NONE);
   }
 
   @Test
