@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /**
  * The same loads for several systems. All run at once and have short turns, so that whatever else
@@ -25,6 +28,12 @@ final class Compare implements Callable<Integer> {
   private static final Map<String, Object> LARGE_BATCHES =
       Map.of("acks", "all", "batch.size", 131_072, "linger.ms", 10);
   private static final Map<String, Object> LZ4 = Map.of("acks", "all", "compression.type", "lz4");
+
+  /** The rows of {@code --short}. Apache Kafka alone needs minutes to fail over and restart. */
+  private static final Pattern MAIN_ROWS =
+      Pattern.compile("^50 producers|5000/s$|acks=all$|1 KB, acks=all, 128|consume");
+
+  @Spec CommandSpec command;
 
   @Option(
       names = "--systems",
@@ -56,7 +65,9 @@ final class Compare implements Callable<Integer> {
       description = "Only measurements whose name has this regular expression, such as lz4.")
   Pattern only = Pattern.compile("");
 
-  @Option(names = "--short", description = "Everything in few minutes: short loads, little data.")
+  @Option(
+      names = "--short",
+      description = "Short loads, little data; without --what or --only, the main rows alone.")
   boolean brief;
 
   @Option(
@@ -119,6 +130,10 @@ final class Compare implements Callable<Integer> {
   public Integer call() throws Exception {
     if (brief) {
       seconds = Math.min(seconds, 2);
+      ParseResult given = command.commandLine().getParseResult();
+      if (!given.hasMatchedOption("--what") && !given.hasMatchedOption("--only")) {
+        only = MAIN_ROWS;
+      }
     }
     Files.createDirectories(dir);
     if (flameGraphs.isPresent()) {
