@@ -45,6 +45,12 @@ final class PartitionElections {
   /** A failover is taken to last a millisecond for each partition, and at most so long. */
   private static final long LONGEST_FAILOVER_MS = 3_000;
 
+  /**
+   * Brokers get a millisecond more to answer for so many open elections. Fences that are repeated
+   * too early, and partitions that are shown without a leader, only add to their work.
+   */
+  private static final int ELECTIONS_PER_MS = 4;
+
   private final ControllerContext context;
   private final StaleFenceProbes probes;
   private final Map<PartitionId, PartitionElection> open = new LinkedHashMap<>();
@@ -359,6 +365,7 @@ final class PartitionElections {
    * and records that a partition has no leader once its election has taken long.
    */
   void tick() {
+    long graceMs = Math.min(open.size() / ELECTIONS_PER_MS, LONGEST_FAILOVER_MS);
     for (PartitionElection partitionElection : List.copyOf(open.values())) {
       Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
       if (partition.isEmpty()) {
@@ -369,10 +376,10 @@ final class PartitionElections {
         continue;
       }
       long nowMs = context.nowMs();
-      if (nowMs - partitionElection.askedMs() >= context.settings().fenceResendMs()) {
+      if (nowMs - partitionElection.askedMs() >= context.settings().fenceResendMs() + graceMs) {
         askMissing(partitionElection, partition.get());
       }
-      if (nowMs - partitionElection.startedMs() >= context.settings().leaderLostAfterMs()
+      if (nowMs - partitionElection.startedMs() >= context.settings().leaderLostAfterMs() + graceMs
           && partition.get().leader().isPresent()) {
         context.note(new MetadataRecord.LeaderLost(partition.get().id(), partition.get().epoch()));
       }

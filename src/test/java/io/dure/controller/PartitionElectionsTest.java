@@ -418,6 +418,21 @@ class PartitionElectionsTest {
   }
 
   @Test
+  void brokersHaveLongerToAnswerThousandsOfFences() {
+    cluster.create("t", 6_000, 3);
+    cluster.gone(2);
+    cluster.fences.clear();
+
+    cluster.pass(600, 1, 3);
+    assertThat(cluster.fences).isEmpty();
+    assertThat(cluster.log).noneMatch(MetadataRecord.LeaderLost.class::isInstance);
+
+    cluster.pass(500, 1, 3);
+    assertThat(cluster.fences).isNotEmpty();
+    assertThat(cluster.log).filteredOn(MetadataRecord.LeaderLost.class::isInstance).hasSize(2_000);
+  }
+
+  @Test
   void lossOfTheLeaderIsToldOnceWhenNobodyCanReplaceIt() {
     PartitionId id = ledByTwo();
     cluster.gone(2);
