@@ -86,15 +86,18 @@ final class MetadataSnapshotter {
   private void take(Runnable then) {
     ClusterImage now = image.get();
     int lastEpoch = groupCommitLog.log().history().epochAt(now.endOffset() - 1);
-    write(new Stored(now.endOffset(), lastEpoch), ImageSnapshot.write(now), then);
+    write(new Stored(now.endOffset(), lastEpoch), () -> ImageSnapshot.write(now), then);
   }
 
-  private void write(Stored name, byte[] bytes, Runnable then) {
+  /**
+   * @param bytes called on a flush thread, as encoding many partitions would hold up the loop
+   */
+  private void write(Stored name, Supplier<byte[]> bytes, Runnable then) {
     writing = true;
     context
         .flushes()
         .submit(
-            () -> snapshots.write(name, bytes),
+            () -> snapshots.write(name, bytes.get()),
             context.loop(),
             () -> {
               writing = false;
@@ -134,7 +137,7 @@ final class MetadataSnapshotter {
         .ifPresent(arrived ->
             write(
                 arrived.name(),
-                arrived.bytes(),
+                arrived::bytes,
                 () -> {
                   if (!closed) {
                     install.accept(arrived.image());
