@@ -174,6 +174,8 @@ final class Observer {
     Seen last = before.get(partition);
     if (last == null || last.host != replica.host()) {
       last = new Seen(replica.host());
+      // A replica that was left out for a while may have joined meanwhile.
+      last.joinedEnd = replica.heldEnd();
       before.put(partition, last);
       tell(new NodeFact.Found(life, partition, durability.hasLost(life.node()), replica));
     }
