@@ -18,13 +18,15 @@ final class ReportedLoads implements PartitionWeights {
   /** Of ten partitions that a broker leads, at least this many must be known for a plan. */
   private static final int ENOUGH_OF_TEN = 9;
 
-  private final Map<PartitionId, ControllerEvent.Load> loads;
+  private record Load(long bytes, long bytesPerSecond) {}
+
+  private final Map<PartitionId, Load> loads;
 
   ReportedLoads() {
     this(new HashMap<>());
   }
 
-  private ReportedLoads(Map<PartitionId, ControllerEvent.Load> loads) {
+  private ReportedLoads(Map<PartitionId, Load> loads) {
     this.loads = loads;
   }
 
@@ -34,7 +36,8 @@ final class ReportedLoads implements PartitionWeights {
           .image()
           .partition(load.partition())
           .filter(partition -> partition.leader().filter(report.from()::equals).isPresent())
-          .ifPresent(partition -> loads.put(partition.id(), load));
+          .ifPresent(partition ->
+              loads.put(partition.id(), new Load(load.bytes(), load.bytesPerSecond())));
     }
   }
 
@@ -92,13 +95,13 @@ final class ReportedLoads implements PartitionWeights {
 
   @Override
   public long bytes(PartitionId partition) {
-    ControllerEvent.Load load = loads.get(partition);
+    Load load = loads.get(partition);
     return load == null ? 0 : load.bytes();
   }
 
   @Override
   public long bytesPerSecond(PartitionId partition) {
-    ControllerEvent.Load load = loads.get(partition);
+    Load load = loads.get(partition);
     return load == null ? 0 : load.bytesPerSecond();
   }
 }

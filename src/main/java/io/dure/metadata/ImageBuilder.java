@@ -37,6 +37,8 @@ final class ImageBuilder {
   private SecurityImage security;
   private final Map<TopicId, TopicDraft> touched = new LinkedHashMap<>();
 
+  private final SharedParts shared = new SharedParts();
+
   ImageBuilder(ClusterImage base) {
     this.base = base;
     clusterId = base.clusterId();
@@ -170,14 +172,17 @@ final class ImageBuilder {
   }
 
   private void create(MetadataRecord.PartitionCreated r) {
-    List<PartitionImage> partitions = topic(r.partition().topic()).partitions;
+    TopicDraft topic = topic(r.partition().topic());
+    List<PartitionImage> partitions = topic.partitions;
     Check.that(
         partitions.size() == r.partition().index(),
         "partition %d created when there are %d",
         r.partition().index(),
         partitions.size());
     Check.that(!r.replicas().isEmpty(), "a partition without replicas");
-    partitions.add(PartitionImage.created(r.partition(), r.replicas()));
+    // Each decoded record has a topic id of its own.
+    var id = new PartitionId(topic.id, r.partition().index());
+    partitions.add(shared.in(PartitionImage.created(id, r.replicas())));
     partitionCount++;
   }
 
@@ -209,7 +214,7 @@ final class ImageBuilder {
   private void change(PartitionId id, UnaryOperator<PartitionImage> to) {
     List<PartitionImage> partitions = topic(id.topic()).partitions;
     Check.that(id.index() < partitions.size(), "partition %d of %d", id.index(), partitions.size());
-    partitions.set(id.index(), to.apply(partitions.get(id.index())));
+    partitions.set(id.index(), shared.in(to.apply(partitions.get(id.index()))));
   }
 
   private TopicDraft topic(TopicId id) {

@@ -1,6 +1,5 @@
 package io.dure.broker.produce;
 
-import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ClusterImage;
@@ -8,7 +7,6 @@ import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Caches the {@link ProduceSettings} of the topics of one cluster image, each parsed on first use.
@@ -19,7 +17,9 @@ final class ProduceSettingsCache {
   private final NodeId self;
   private final Map<String, String> started;
   private final Map<TopicId, ProduceSettings> rules = new HashMap<>();
-  private Optional<ClusterImage> image = Optional.empty();
+
+  /** Names the image. The image itself would stay in memory after the last request. */
+  private long imageEnd = -1;
 
   /**
    * @param started settings that this node was started with, by the broker's key (see {@link
@@ -32,8 +32,8 @@ final class ProduceSettingsCache {
 
   /** The settings of a topic in the image {@code now}. */
   ProduceSettings of(TopicImage topic, ClusterImage now) {
-    if (image.isEmpty() || !Identity.same(image.get(), now)) {
-      image = Optional.of(now);
+    if (now.endOffset() != imageEnd) {
+      imageEnd = now.endOffset();
       rules.clear();
     }
     return rules.computeIfAbsent(
