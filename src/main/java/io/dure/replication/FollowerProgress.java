@@ -11,6 +11,7 @@ import io.dure.base.NodeId;
  */
 final class FollowerProgress {
   private static final long NOT_LAGGING = -1;
+  private static final long[] NOTHING_SENT = {};
 
   /**
    * A learner is close behind the leader if it holds what the log held at most this long ago. Once
@@ -30,7 +31,8 @@ final class FollowerProgress {
   private long nextOffset;
   private long toldHighWatermark = -1;
   private boolean tellAgain = true;
-  private final long[] inFlightEnds;
+  private final int window;
+  private long[] inFlightEnds = NOTHING_SENT;
   private int inFlightHead;
   private int inFlight;
 
@@ -43,7 +45,7 @@ final class FollowerProgress {
     this.node = node;
     this.voter = voter;
     this.retry = new Retry(settings);
-    this.inFlightEnds = new long[settings.windowMessages()];
+    this.window = settings.windowMessages();
   }
 
   boolean votes() {
@@ -78,7 +80,7 @@ final class FollowerProgress {
   }
 
   boolean windowOpen() {
-    return inFlight < inFlightEnds.length;
+    return inFlight < window;
   }
 
   boolean anythingInFlight() {
@@ -145,7 +147,10 @@ final class FollowerProgress {
     if (end <= nextOffset) {
       return false;
     }
-    inFlightEnds[(inFlightHead + inFlight) % inFlightEnds.length] = end;
+    if (inFlightEnds.length == 0) {
+      inFlightEnds = new long[window];
+    }
+    inFlightEnds[(inFlightHead + inFlight) % window] = end;
     inFlight++;
     nextOffset = end;
     return true;
@@ -169,7 +174,7 @@ final class FollowerProgress {
       durableEnd = end;
     }
     while (inFlight > 0 && inFlightEnds[inFlightHead] <= end) {
-      inFlightHead = (inFlightHead + 1) % inFlightEnds.length;
+      inFlightHead = (inFlightHead + 1) % window;
       inFlight--;
     }
     return news;
@@ -206,6 +211,13 @@ final class FollowerProgress {
 
   void reportInSync(boolean inSync) {
     reportedInSync = inSync;
+  }
+
+  /** Frees the window's memory if nothing is in it. */
+  void rest() {
+    if (inFlight == 0) {
+      inFlightEnds = NOTHING_SENT;
+    }
   }
 
   private void forgetInFlight() {

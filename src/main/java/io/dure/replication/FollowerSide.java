@@ -48,6 +48,14 @@ final class FollowerSide {
   }
 
   /**
+   * This replica was there during the election, so the leader's Begin will reach it. Asking for one
+   * at once would double the messages of a failover.
+   */
+  void awaitBegin() {
+    retry.onSent(context.nowMs());
+  }
+
+  /**
    * Asks the leader for a Begin again once the last request has timed out. To be called when the
    * leader sent something else, as its Begin must have been lost, and on each tick.
    */

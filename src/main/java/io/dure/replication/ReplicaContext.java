@@ -29,7 +29,7 @@ final class ReplicaContext {
   private long flushedEnd;
   private long highWatermark;
   private long nowMs;
-  private List<ReplicaEffect> effects = new ArrayList<>();
+  private List<ReplicaEffect> effects = List.of();
 
   ReplicaContext(
       NodeId self,
@@ -141,6 +141,14 @@ final class ReplicaContext {
     return history;
   }
 
+  /**
+   * Takes the host's objects where they equal its own, so that only one of each stays in memory.
+   */
+  void share(EpochHistory ofLog) {
+    history = history.equals(ofLog) ? ofLog : history;
+    durable = durable.equals(state) ? state : durable;
+  }
+
   long flushedEnd() {
     return flushedEnd;
   }
@@ -228,19 +236,19 @@ final class ReplicaContext {
   }
 
   void emit(ReplicaEffect effect) {
+    if (effects.isEmpty()) {
+      effects = new ArrayList<>(4);
+    }
     effects.add(effect);
   }
 
   void send(NodeId to, ReplicaMessage message) {
-    effects.add(new ReplicaEffect.Send(to, message));
+    emit(new ReplicaEffect.Send(to, message));
   }
 
   List<ReplicaEffect> takeEffects() {
-    if (effects.isEmpty()) {
-      return List.of();
-    }
     List<ReplicaEffect> taken = effects;
-    effects = new ArrayList<>(4);
+    effects = List.of();
     return taken;
   }
 

@@ -19,6 +19,15 @@ class FollowingTest {
   }
 
   @Test
+  void afterAnElectionItAsksOnlyIfItsLeaderDoesNotBegin() {
+    Replica replica = fresh();
+    replica.step(new ReplicaEvent.Fenced(2));
+
+    assertThat(appoint(replica, appointed(2, TWO))).isEmpty();
+    assertThat(tick(replica, 200)).containsExactly(send(TWO, new ReplicaMessage.Follow(2)));
+  }
+
+  @Test
   void followsALeaderWhoseAppointmentItHasNotHeardOf() {
     Replica replica = fresh();
 
