@@ -28,7 +28,7 @@ final class CompactionPlanner {
   /** How many of the oldest segments may be compacted now. */
   private int cleanable(long committed, long wallMs) {
     long lagMs = body.settings().compactionSettings().minLagMs();
-    long stable = Math.min(committed, body.producers.firstUnstable());
+    long stable = Math.min(committed, body.firstUnstable());
     int count = 0;
     while (count < body.segments.size() - 1) {
       Segment segment = body.segments.get(count);
@@ -101,7 +101,7 @@ final class CompactionPlanner {
                 body.reading(() ->
                     body.abortedIn(
                         Math.max(from, body.history().start()), sources.getLast().end())),
-                body.producers.remembered(),
+                body.producers().remembered(),
                 wallMs,
                 mostKeys)));
   }
@@ -134,10 +134,10 @@ final class CompactionPlanner {
       return false;
     }
     Segment into = written.segment();
-    body.recent.clear();
+    body.clearRecent();
     points.compactedThrough(into, group.end());
     written.rename(); // this replaces the first source's file
-    sources.getFirst().release().ifPresent(body.deleted()::add);
+    sources.getFirst().release().ifPresent(body::closeLater);
     sources.subList(1, sources.size()).forEach(body::delete);
     body.segments.subList(first, first + sources.size()).clear();
     body.segments.add(first, into);

@@ -2,8 +2,9 @@ package io.dure.log;
 
 import io.dure.base.DiskException;
 import io.dure.log.segment.Segment;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The known damaged stretches of a log that are not repaired yet. Readers do not get them. Confined
@@ -11,7 +12,6 @@ import java.util.List;
  */
 final class DamagedStretches {
   private final LogState log;
-  private final List<Damage> known = new ArrayList<>(0);
 
   DamagedStretches(LogState log) {
     this.log = log;
@@ -20,15 +20,21 @@ final class DamagedStretches {
   /** See {@link LogRepair#noteDamage}. */
   boolean add(Damage damage) {
     boolean isOfNow = damage.generation() == log.generation() && isHeld(damage);
-    if (isOfNow && !known.contains(damage)) {
-      known.removeIf(each -> each.from() < damage.end() && damage.from() < each.end());
-      known.add(damage);
+    if (isOfNow && !log.damages.contains(damage)) {
+      removeIf(each -> each.from() < damage.end() && damage.from() < each.end());
+      log.damages = Stream.concat(log.damages.stream(), Stream.of(damage)).toList();
     }
     return isOfNow;
   }
 
   void mended(Damage damage) {
-    known.remove(damage);
+    removeIf(damage::equals);
+  }
+
+  private void removeIf(Predicate<Damage> gone) {
+    if (!log.damages.isEmpty()) {
+      log.damages = log.damages.stream().filter(gone.negate()).toList();
+    }
   }
 
   boolean contains(Damage damage) {
@@ -37,8 +43,8 @@ final class DamagedStretches {
 
   /** The stretches that compaction, retention or a cut has not removed meanwhile. */
   List<Damage> all() {
-    known.removeIf(each -> !isHeld(each));
-    return List.copyOf(known);
+    removeIf(each -> !isHeld(each));
+    return log.damages;
   }
 
   private boolean isHeld(Damage damage) {
@@ -58,7 +64,7 @@ final class DamagedStretches {
    */
   long readableTo(long offset, long end) {
     long to = end;
-    for (Damage damage : known) {
+    for (Damage damage : log.damages) {
       if (offset >= damage.from() && offset < damage.end() && isHeld(damage)) {
         throw DiskException.corrupt(
             "%s/%s is damaged from offset %d to %d: %s"

@@ -106,14 +106,14 @@ final class LogReader {
 
   private LogSlice find(long offset, int maxBytes, long endExclusive) {
     long end =
-        body.damagedStretches.readableTo(offset, Math.min(endExclusive, body.history().end()));
+        body.damagedStretches().readableTo(offset, Math.min(endExclusive, body.history().end()));
     int i = body.indexOf(offset);
     Segment segment = body.segments.get(i);
     if (offset >= end) {
       return new LogSlice(segment.file(), 0, 0, offset, offset);
     }
     long segmentEnd = body.endOf(i);
-    Optional<RecentAppends.Entry> start = body.recent.startingAt(offset);
+    Optional<RecentAppends.Entry> start = body.recentAt(offset);
     int first = start.isPresent() ? start.get().position() : locate(segment, offset, segmentEnd);
     int last = end >= segmentEnd ? segment.sizeBytes() : positionOfEnd(segment, end, segmentEnd);
     if (last <= first) {
@@ -234,7 +234,7 @@ final class LogReader {
     if (end <= segment.base()) {
       return 0;
     }
-    Optional<RecentAppends.Entry> hit = body.recent.startingAt(end);
+    Optional<RecentAppends.Entry> hit = body.recentAt(end);
     return hit.isPresent() && hit.get().segment() == segment
         ? hit.get().position()
         : locate(segment, end, segmentEnd);
@@ -271,7 +271,7 @@ final class LogReader {
     if (position == segment.sizeBytes()) {
       return segmentEnd;
     }
-    Optional<RecentAppends.Entry> hit = body.recent.startingAt(end);
+    Optional<RecentAppends.Entry> hit = body.recentAt(end);
     if (hit.isPresent() && hit.get().segment() == segment && hit.get().position() == position) {
       return end;
     }

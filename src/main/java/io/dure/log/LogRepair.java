@@ -79,12 +79,12 @@ public final class LogRepair {
    * Returns false, and does nothing, if the log has changed there since.
    */
   public boolean noteDamage(Damage damage) {
-    return body.damagedStretches.add(damage);
+    return body.damagedStretches().add(damage);
   }
 
   /** Damaged stretches that are not repaired yet. */
   public List<Damage> damages() {
-    return body.damagedStretches.all();
+    return body.damagedStretches().all();
   }
 
   /** The damaged stretches of one segment, which begins at {@code base}; by their positions. */
@@ -169,7 +169,7 @@ public final class LogRepair {
   public Optional<Runnable> mending(Damage damage, ByteBuffer batches) {
     int room = damage.sizeBytes() - batches.remaining();
     boolean deleted = neededFrom(damage) > damage.from();
-    if (!body.damagedStretches.contains(damage) || (deleted && room < BatchFormat.HEADER_BYTES)) {
+    if (!body.damagedStretches().contains(damage) || (deleted && room < BatchFormat.HEADER_BYTES)) {
       return Optional.empty();
     }
     ByteBuffer bytes = deleted ? withDeleted(damage, batches, room) : batches;
@@ -189,7 +189,7 @@ public final class LogRepair {
    * the same offsets and abort markers, or the log has changed.
    */
   public Optional<SegmentRewrite.Patch> patch(Damage damage, ByteBuffer batches) {
-    if (!body.damagedStretches.contains(damage)) {
+    if (!body.damagedStretches().contains(damage)) {
       return Optional.empty();
     }
     ByteBuffer bytes =
@@ -232,12 +232,12 @@ public final class LogRepair {
    */
   public boolean replace(SegmentRewrite rewrite) {
     return rewrite.patches().stream()
-            .allMatch(patch -> body.damagedStretches.contains(patch.damage()))
+            .allMatch(patch -> body.damagedStretches().contains(patch.damage()))
         && compactions.swap(rewrite.group(), rewrite.written());
   }
 
   /** Marks the stretch as repaired: readers get it again. */
   public void mended(Damage damage) {
-    body.damagedStretches.mended(damage);
+    body.damagedStretches().mended(damage);
   }
 }

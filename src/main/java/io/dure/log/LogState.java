@@ -2,9 +2,12 @@ package io.dure.log;
 
 import io.dure.base.Check;
 import io.dure.base.Disk;
+import io.dure.base.DiskFile;
+import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.AbortedReplay;
+import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerSnapshots;
 import io.dure.log.producer.ProducerTable;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The in-memory state of one log: its segments, epoch history and producers, and data derived from
@@ -44,19 +48,22 @@ public final class LogState {
   final Disk disk;
   final String folder;
   final List<Segment> segments;
-  final ProducerTable producers;
-  final ProducerSnapshots snapshots;
-  final RecentAppends recent;
+  private final PackedProducers producers;
+
+  /** Absent while the log rests. */
+  private Optional<RecentAppends> recent = Optional.empty();
 
   /**
    * Segments that are no longer in the log. Their files are deleted once a durable recovery point
    * no longer lists them.
    */
-  private final List<Segment> retired;
+  private List<Segment> retired;
 
-  private final DeletedFiles deleted = new DeletedFiles();
+  /** Absent while there are none. */
+  private Optional<DeletedFiles> deleted = Optional.empty();
 
-  final DamagedStretches damagedStretches = new DamagedStretches(this);
+  /** See {@link DamagedStretches}. */
+  List<Damage> damages = List.of();
 
   private LogSettings settings;
   private EpochHistory history;
@@ -72,17 +79,55 @@ public final class LogState {
     this.disk = disk;
     this.folder = folder;
     this.settings = settings;
-    this.segments = found.segments();
-    this.retired = new ArrayList<>(found.leftovers());
-    this.producers = found.producers();
-    this.snapshots = new ProducerSnapshots(disk, folder);
-    this.recent = new RecentAppends(settings.tailBytes());
+    this.segments = new ArrayList<>(found.segments());
+    this.retired = List.copyOf(found.leftovers());
+    this.producers = new PackedProducers(found.producers());
     this.history = found.history();
     this.flushedEnd = found.recoveryPoint().end();
     this.cleanedEnd = found.recoveryPoint().cleanedEnd();
     // A log that was cut because of damage may end below its visible start.
     this.visibleStart =
         Math.clamp(found.recoveryPoint().visibleStart(), history.start(), history.end());
+  }
+
+  ProducerTable producers() {
+    return producers.table();
+  }
+
+  /** See {@link ProducerTable#firstUnstable}. */
+  long firstUnstable() {
+    return producers.firstUnstable();
+  }
+
+  ProducerSnapshots snapshots() {
+    return new ProducerSnapshots(disk, folder);
+  }
+
+  DamagedStretches damagedStretches() {
+    return new DamagedStretches(this);
+  }
+
+  void addRecent(BatchSpan span, Segment segment, int position) {
+    if (recent.isEmpty()) {
+      recent = Optional.of(new RecentAppends(settings.tailBytes()));
+    }
+    recent.get().add(span, segment, position);
+  }
+
+  /** The recent append that starts exactly at {@code offset}. */
+  Optional<RecentAppends.Entry> recentAt(long offset) {
+    return recent.flatMap(appends -> appends.startingAt(offset));
+  }
+
+  void clearRecent() {
+    recent = Optional.empty();
+  }
+
+  /** Frees the memory that only appends and reads need. */
+  void rest() {
+    clearRecent();
+    segments.forEach(Segment::unloadIndexes);
+    producers.pack();
   }
 
   LogSettings settings() {
@@ -192,7 +237,7 @@ public final class LogState {
 
   private AbortedIndex abortedBefore(int i, long end) {
     return AbortedReplay.indexOf(
-        segments.get(i), new ProducerReplay(snapshots, segments, settings), end);
+        segments.get(i), new ProducerReplay(snapshots(), segments, settings), end);
   }
 
   /**
@@ -266,13 +311,30 @@ public final class LogState {
 
   /** Removes the first segments from the log. Their files are deleted once that is durable. */
   void retire(int count) {
-    for (int i = 0; i < count; i++) {
-      retired.add(segments.removeFirst());
+    List<Segment> first = segments.subList(0, count);
+    retired = Stream.concat(retired.stream(), first.stream()).toList();
+    first.clear();
+  }
+
+  /** Closes a file that no segment uses any more, once its readers have had time to finish. */
+  void closeLater(DiskFile file) {
+    if (deleted.isEmpty()) {
+      deleted = Optional.of(new DeletedFiles());
+    }
+    deleted.get().add(file);
+  }
+
+  /** Closes the files of {@link #closeLater} whose time is over. */
+  void closeDeleted(long nowMs) {
+    if (deleted.isPresent()) {
+      deleted.get().close(nowMs);
+      deleted = deleted.filter(files -> !files.isEmpty());
     }
   }
 
-  DeletedFiles deleted() {
-    return deleted;
+  void closeAll() {
+    segments.forEach(Segment::closeFile);
+    deleted.ifPresent(DeletedFiles::closeAll);
   }
 
   /**
@@ -292,7 +354,7 @@ public final class LogState {
     for (int i = 0; i < segments.size(); i++) {
       Segment segment = segments.get(i);
       if (!segment.takeUsed() && endOf(i) <= flushedEnd) {
-        segment.release().ifPresent(deleted::add);
+        segment.release().ifPresent(this::closeLater);
       }
     }
   }
@@ -303,21 +365,16 @@ public final class LogState {
    */
   void delete(Segment segment) {
     segment.delete();
-    segment.release().ifPresent(deleted::add);
+    segment.release().ifPresent(this::closeLater);
   }
 
   /** Deletes the removed segments below {@code base}, where a durable recovery point begins. */
   void deleteRetiredBefore(long base) {
-    boolean some =
-        retired.removeIf(segment -> {
-          boolean gone = segment.base() < base;
-          if (gone) {
-            delete(segment);
-          }
-          return gone;
-        });
-    if (some) {
-      snapshots.deleteBefore(base);
+    List<Segment> gone = retired.stream().filter(segment -> segment.base() < base).toList();
+    if (!gone.isEmpty()) {
+      gone.forEach(this::delete);
+      retired = List.copyOf(retired.stream().filter(segment -> segment.base() >= base).toList());
+      snapshots().deleteBefore(base);
     }
   }
 }

@@ -40,15 +40,16 @@ final class LogTruncation {
     if (last.mayHaveAborted()) {
       body.reading(() -> body.aborted(kept)); // rebuilding it may need the batches cut off
     }
-    body.recent.clear();
-    body.producers.replaceBy(
-        body.reading(
-            () -> new ProducerReplay(body.snapshots, body.segments, body.settings()).until(end)));
+    body.clearRecent();
+    body.producers()
+        .replaceBy(
+            body.reading(() ->
+                new ProducerReplay(body.snapshots(), body.segments, body.settings()).until(end)));
     body.history(history.truncateTo(end));
     body.cutFlushedTo(end);
     last.cutIndexes(end, position, body.settings());
     points.lowerTo(end, body.segments.subList(0, kept + 1));
-    boolean removed = body.snapshots.deleteAfter(end);
+    boolean removed = body.snapshots().deleteAfter(end);
     while (body.segments.size() > kept + 1) {
       body.delete(body.segments.removeLast());
       removed = true;
@@ -63,15 +64,15 @@ final class LogTruncation {
   /** See {@link PartitionLog#resetTo}. */
   void resetTo(long start, ByteBuffer producersBefore) {
     body.nextGeneration();
-    body.recent.clear();
+    body.clearRecent();
     body.restartedAt(start);
-    body.producers.replaceBy(tableOf(producersBefore));
-    if (!body.producers.isEmpty()) {
-      body.snapshots.writeFirstThrough(start, body.producers.encode());
+    body.producers().replaceBy(tableOf(producersBefore));
+    if (!body.producers().isEmpty()) {
+      body.snapshots().writeFirstThrough(start, body.producers().encode());
     }
     points.restartThrough();
-    body.snapshots.deleteBefore(start);
-    body.snapshots.deleteAfter(body.producers.isEmpty() ? -1 : start);
+    body.snapshots().deleteBefore(start);
+    body.snapshots().deleteAfter(body.producers().isEmpty() ? -1 : start);
     body.deleteRetiredBefore(Long.MAX_VALUE);
     body.segments.forEach(Segment::delete);
     body.segments.clear();
@@ -95,13 +96,13 @@ final class LogTruncation {
 
   /** See {@link PartitionLog#producersAtStart}. */
   ByteBuffer producersAtStart() {
-    if (body.producers.isEmpty() && body.snapshots.isEmpty()) {
+    if (body.producers().isEmpty() && body.snapshots().isEmpty()) {
       return ByteBuffer.allocate(0);
     }
     long start = body.history().start();
     ProducerTable then =
         body.reading(() ->
-            new ProducerReplay(body.snapshots, body.segments, body.settings())
+            new ProducerReplay(body.snapshots(), body.segments, body.settings())
                 .skippingDamage()
                 .until(start));
     return then.isEmpty() ? ByteBuffer.allocate(0) : ByteBuffer.wrap(then.encode());
@@ -126,7 +127,7 @@ final class LogTruncation {
       body.delete(body.segments.removeFirst());
     }
     if (first > 0) {
-      body.snapshots.deleteBefore(base);
+      body.snapshots().deleteBefore(base);
     }
   }
 
@@ -135,20 +136,20 @@ final class LogTruncation {
    * segments before it will be deleted.
    */
   private void keepProducersAt(long base) {
-    boolean none = body.producers.isEmpty() && body.snapshots.isEmpty();
+    boolean none = body.producers().isEmpty() && body.snapshots().isEmpty();
     if (none) {
       return;
     }
     // Usually it was written when that segment began, and only the copy is missing.
-    Optional<DiskFile> copy = body.snapshots.copyFirst(base);
+    Optional<DiskFile> copy = body.snapshots().copyFirst(base);
     if (copy.isPresent()) {
       points.flushLater(copy.get());
       return;
     }
     ProducerTable then =
         body.reading(
-            () -> new ProducerReplay(body.snapshots, body.segments, body.settings()).until(base));
-    body.snapshots.writeFirstThrough(base, then.encode());
+            () -> new ProducerReplay(body.snapshots(), body.segments, body.settings()).until(base));
+    body.snapshots().writeFirstThrough(base, then.encode());
   }
 
   /** See {@link PartitionLog#moveStart}. */

@@ -48,24 +48,32 @@ public final class PartitionLog implements AutoCloseable {
   private static final int EPOCHS_AHEAD = 1_000;
 
   private final LogState body;
-  private final LogReader reads;
   private final RecoveryPointManager points;
-  private final LogTruncation cuts;
-  private final LogRetention retention;
-  private final CompactionPlanner compactions;
-  private final LogRepair repair;
   private long nextExpiryMs;
   private Optional<String> lacks;
 
   private PartitionLog(LogState body, RecoveryPointManager points, Optional<String> lacks) {
     this.body = body;
     this.lacks = lacks;
-    this.reads = new LogReader(body);
     this.points = points;
-    this.cuts = new LogTruncation(body, reads, points);
-    this.retention = new LogRetention(body);
-    this.compactions = new CompactionPlanner(body, points);
-    this.repair = new LogRepair(body, reads, points, compactions);
+  }
+
+  // These have no state. They are made when needed, as a broker may have thousands of idle logs.
+
+  private LogReader reads() {
+    return new LogReader(body);
+  }
+
+  private LogTruncation cuts() {
+    return new LogTruncation(body, reads(), points);
+  }
+
+  private LogRetention retention() {
+    return new LogRetention(body);
+  }
+
+  private CompactionPlanner compactions() {
+    return new CompactionPlanner(body, points);
   }
 
   /**
@@ -173,18 +181,23 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   public ProducerTable producers() {
-    return body.producers;
+    return body.producers();
+  }
+
+  /** See {@link ProducerTable#firstUnstable}. */
+  public long firstUnstable() {
+    return body.firstUnstable();
   }
 
   /** The state of each producer that has not expired by {@code wallMs}. */
   public List<ProducerState> producerStates(long wallMs) {
     expireProducers(wallMs);
-    return body.producers.states();
+    return body.producers().states();
   }
 
   private void expireProducers(long wallMs) {
     long expiryMs = body.settings().producerExpiryMs();
-    body.producers.expire(wallMs, expiryMs);
+    body.producers().expire(wallMs, expiryMs);
     nextExpiryMs = wallMs + Math.clamp(expiryMs / 10, MOST_FREQUENT_EXPIRY_MS, RAREST_EXPIRY_MS);
   }
 
@@ -254,10 +267,10 @@ public final class PartitionLog implements AutoCloseable {
     body.history(extended(body.history(), span));
     int at = bytes.position();
     while (at < bytes.limit()) {
-      body.producers.apply(bytes, at).ifPresent(body::addAborted);
+      body.producers().apply(bytes, at).ifPresent(body::addAborted);
       at += (int) BatchFormat.sizeBytes(bytes, at);
     }
-    body.recent.add(span, active, position);
+    body.addRecent(span, active, position);
     points.appended(bytes.remaining());
   }
 
@@ -278,7 +291,7 @@ public final class PartitionLog implements AutoCloseable {
       long timestampMs = BatchFormat.maxTimestamp(span.bytes(), span.bytes().position());
       boolean full = (long) active.sizeBytes() + span.sizeBytes() > settings.segmentBytes();
       if (full
-          || retention.isOld(active, timestampMs)
+          || retention().isOld(active, timestampMs)
           || active.indexIsFull(settings)
           || span.end() - active.base() > Integer.MAX_VALUE) {
         return roll();
@@ -328,7 +341,7 @@ public final class PartitionLog implements AutoCloseable {
    * is none.
    */
   public LogSlice read(long offset, int maxBytes, long endExclusive) {
-    return reads.read(offset, maxBytes, endExclusive);
+    return reads().read(offset, maxBytes, endExclusive);
   }
 
   /**
@@ -336,7 +349,7 @@ public final class PartitionLog implements AutoCloseable {
    * only if no record follows below {@code endExclusive}.
    */
   public LogSlice readRecords(long offset, int maxBytes, long endExclusive) {
-    return reads.readRecords(offset, maxBytes, endExclusive);
+    return reads().readRecords(offset, maxBytes, endExclusive);
   }
 
   /**
@@ -347,14 +360,14 @@ public final class PartitionLog implements AutoCloseable {
    * @throws io.dure.base.DiskException if a batch is corrupt
    */
   public BatchSpan readSpan(long offset, int maxBytes, long endExclusive) {
-    return reads.readSpan(offset, maxBytes, endExclusive);
+    return reads().readSpan(offset, maxBytes, endExclusive);
   }
 
   /**
    * The first record below {@code endExclusive} with a timestamp at or after {@code timestampMs}.
    */
   public Optional<TimedOffset> firstAtOrAfter(long timestampMs, long endExclusive) {
-    return reads.firstAtOrAfter(timestampMs, endExclusive);
+    return reads().firstAtOrAfter(timestampMs, endExclusive);
   }
 
   /**
@@ -367,7 +380,7 @@ public final class PartitionLog implements AutoCloseable {
 
   /** The first record with the largest timestamp of all below {@code endExclusive}. */
   public Optional<TimedOffset> maxTimestamp(long endExclusive) {
-    return reads.maxTimestamp(endExclusive);
+    return reads().maxTimestamp(endExclusive);
   }
 
   /**
@@ -385,7 +398,7 @@ public final class PartitionLog implements AutoCloseable {
    * return.
    */
   public void truncateTo(long end) {
-    cuts.truncateTo(end);
+    cuts().truncateTo(end);
   }
 
   /** Drops the whole log; the next record has offset {@code start}. Durable on return. */
@@ -401,7 +414,7 @@ public final class PartitionLog implements AutoCloseable {
    *     {@code start}; may be empty
    */
   public void resetTo(long start, ByteBuffer producers) {
-    cuts.resetTo(start, producers);
+    cuts().resetTo(start, producers);
   }
 
   /**
@@ -410,7 +423,7 @@ public final class PartitionLog implements AutoCloseable {
    * another copy of batches before the start.
    */
   public ByteBuffer producersAtStart() {
-    return cuts.producersAtStart();
+    return cuts().producersAtStart();
   }
 
   /**
@@ -418,7 +431,7 @@ public final class PartitionLog implements AutoCloseable {
    * hold nothing else. Durable on return.
    */
   public void advanceStart(long offset) {
-    cuts.advanceStart(offset);
+    cuts().advanceStart(offset);
   }
 
   /**
@@ -427,7 +440,7 @@ public final class PartitionLog implements AutoCloseable {
    * see {@link #startIsPending}.
    */
   public void moveStart(long offset) {
-    cuts.moveStart(offset);
+    cuts().moveStart(offset);
   }
 
   /** Asks for the flushes that bring {@link #durableStart} up to {@link #startOffset}. */
@@ -447,7 +460,7 @@ public final class PartitionLog implements AutoCloseable {
    * committed} (exclusive) expire. If the whole active segment has expired, it is closed first.
    */
   public long keptFrom(long committed, long wallMs) {
-    long kept = retention.keptFrom(committed, wallMs);
+    long kept = retention().keptFrom(committed, wallMs);
     if (kept == body.history().end() && body.active().sizeBytes() > 0) {
       roll();
     }
@@ -458,7 +471,7 @@ public final class PartitionLog implements AutoCloseable {
    * Closes the active segment if its first batch is old enough for that; returns whether it did.
    */
   public boolean rollIfOld(long wallMs) {
-    boolean old = body.active().sizeBytes() > 0 && retention.isOld(body.active(), wallMs);
+    boolean old = body.active().sizeBytes() > 0 && retention().isOld(body.active(), wallMs);
     if (old) {
       roll();
     }
@@ -481,7 +494,7 @@ public final class PartitionLog implements AutoCloseable {
    * committed: 0 if none is due; larger values first.
    */
   public double worthCompacting(long committed, long wallMs) {
-    return compactions.worth(committed, wallMs);
+    return compactions().worth(committed, wallMs);
   }
 
   /**
@@ -489,7 +502,7 @@ public final class PartitionLog implements AutoCloseable {
    * time.
    */
   public Optional<Compaction> beginCompaction(long committed, long wallMs) {
-    return compactions.begin(committed, wallMs, Compaction.MOST_KEYS);
+    return compactions().begin(committed, wallMs, Compaction.MOST_KEYS);
   }
 
   /**
@@ -497,7 +510,7 @@ public final class PartitionLog implements AutoCloseable {
    * compaction goes on with the rest.
    */
   public Optional<Compaction> beginCompaction(long committed, long wallMs, int mostKeys) {
-    return compactions.begin(committed, wallMs, mostKeys);
+    return compactions().begin(committed, wallMs, mostKeys);
   }
 
   /**
@@ -505,12 +518,12 @@ public final class PartitionLog implements AutoCloseable {
    * compaction, if the log no longer holds the segments that it replaces.
    */
   public boolean swap(Compaction compaction) {
-    return compactions.swap(compaction);
+    return compactions().swap(compaction);
   }
 
   /** Records the end of a compaction. */
   public void compacted(Compaction compaction) {
-    compactions.finished(compaction);
+    compactions().finished(compaction);
   }
 
   /** Everything below (exclusive) was compacted. */
@@ -536,22 +549,21 @@ public final class PartitionLog implements AutoCloseable {
 
   /** Detection and repair of damage. */
   public LogRepair repair() {
-    return repair;
+    return new LogRepair(body, reads(), points, compactions());
   }
 
   // ---- rest ----
 
   /**
-   * Called when the log has been idle for long: frees preallocated disk space and cached indexes,
-   * and moves the recovery point to the end if everything is flushed. Appends may continue.
+   * Called when the log has been idle for long: frees preallocated disk space and memory, and moves
+   * the recovery point to the end if everything is flushed. Appends may continue.
    */
   public void releaseIdleResources() {
     if (!body.settings().preallocate()) {
       body.active().trim();
     }
-    body.recent.clear();
     points.catchUp();
-    body.segments.forEach(Segment::unloadIndexes);
+    body.rest();
   }
 
   /**
@@ -561,7 +573,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void closeDeleted(long nowMs) {
     body.closeUnused(nowMs);
-    body.deleted().close(nowMs);
+    body.closeDeleted(nowMs);
   }
 
   /** Flushes everything, so that the next {@link #open} reads nothing, and closes the files. */
@@ -586,7 +598,6 @@ public final class PartitionLog implements AutoCloseable {
    * Closes the files without writing anything: the next {@link #open} finds them as after a crash.
    */
   public void closeAsItIs() {
-    body.segments.forEach(Segment::closeFile);
-    body.deleted().closeAll();
+    body.closeAll();
   }
 }

@@ -33,11 +33,6 @@ final class RecentAppends {
     }
   }
 
-  void clear() {
-    entries.clear();
-    bytes = 0;
-  }
-
   /** The append that starts exactly at {@code offset}. */
   Optional<Entry> startingAt(long offset) {
     for (Iterator<Entry> newestFirst = entries.descendingIterator(); newestFirst.hasNext(); ) {

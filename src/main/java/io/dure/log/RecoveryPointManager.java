@@ -8,6 +8,7 @@ import io.dure.log.segment.Segment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes a log durable and moves its recovery point: decides what a flush includes, when a new
@@ -20,13 +21,16 @@ final class RecoveryPointManager {
   private final LogState body;
   private final RecoveryPointFiles recoveryPointFiles;
   private RecoveryPoint last;
-  private RecoveryPoint flushing;
+
+  /** The recovery point that is being made durable, if any. */
+  private Optional<RecoveryPoint> flushing = Optional.empty();
+
   private long durableStart;
   private boolean startPending;
   private int sinceDurable;
   private long appendedSince;
   private boolean wanted;
-  private List<DiskFile> flushAlso = new ArrayList<>(0);
+  private List<DiskFile> flushAlso = List.of();
   private long namesVersion = 1;
   private long flushedNamesVersion;
 
@@ -35,7 +39,6 @@ final class RecoveryPointManager {
     this.body = body;
     this.recoveryPointFiles = recoveryPointFiles;
     this.last = found.recoveryPoint();
-    this.flushing = last;
     this.appendedSince = found.scannedBytes();
   }
 
@@ -62,10 +65,10 @@ final class RecoveryPointManager {
   void rolling(long base, List<DiskFile> indexFiles) {
     encodedProducers()
         .ifPresent(bytes -> {
-          body.snapshots.writeAtBase(base, bytes);
-          flushAlso.add(body.snapshots.open(base));
+          body.snapshots().writeAtBase(base, bytes);
+          flushAlso(List.of(body.snapshots().open(base)));
         });
-    flushAlso.addAll(indexFiles);
+    flushAlso(indexFiles);
     namesVersion++;
     wanted = true;
     sinceDurable = DURABLE_CHECKPOINT_EVERY;
@@ -77,16 +80,20 @@ final class RecoveryPointManager {
 
   /** Has the next flush include a new file, and close it. */
   void flushLater(DiskFile file) {
-    flushAlso.add(file);
+    flushAlso(List.of(file));
     namesVersion++;
+  }
+
+  private void flushAlso(List<DiskFile> files) {
+    flushAlso = Stream.concat(flushAlso.stream(), files.stream()).toList();
   }
 
   // ---- with a flush ----
 
   FlushTicket beginFlush() {
     List<DiskFile> files = filesToFlush();
-    List<DiskFile> passing = flushAlso;
-    flushAlso = new ArrayList<>(0);
+    List<DiskFile> passing = new ArrayList<>(flushAlso);
+    flushAlso = List.of();
     long flushesCheckpoint = -1;
     if (recoveryPointFiles.wantsFlush()) {
       passing.add(recoveryPointFiles.beginFlush());
@@ -126,8 +133,10 @@ final class RecoveryPointManager {
   void flushed(FlushTicket ticket) {
     flushedNamesVersion = Math.max(flushedNamesVersion, ticket.scope().namesVersion());
     if (recoveryPointFiles.flushed(ticket.scope().checkpointSequence())
-        && flushing.sequence() == ticket.scope().checkpointSequence()) {
-      isDurable(flushing);
+        && flushing.isPresent()
+        && flushing.get().sequence() == ticket.scope().checkpointSequence()) {
+      isDurable(flushing.get());
+      flushing = Optional.empty();
     }
     if (ticket.generation() != body.generation()) {
       return;
@@ -168,7 +177,7 @@ final class RecoveryPointManager {
     }
     Segment active = body.segments.get(body.indexOfBase(taken.last().base()));
     active.writeIndexes();
-    encodedProducers.ifPresent(bytes -> body.snapshots.write(taken.end(), bytes, body.bases()));
+    encodedProducers.ifPresent(bytes -> body.snapshots().write(taken.end(), bytes, body.bases()));
     RecoveryPoint next =
         taken
             .withClosed(closedBefore(taken.last().base()))
@@ -183,12 +192,12 @@ final class RecoveryPointManager {
     if (++sinceDurable >= DURABLE_CHECKPOINT_EVERY) {
       sinceDurable = 0;
       namesVersion++;
-      flushAlso.addAll(active.openIndexFiles());
+      flushAlso(active.openIndexFiles());
       if (taken.producers() > 0) {
-        flushAlso.add(body.snapshots.open(taken.end()));
+        flushAlso(List.of(body.snapshots().open(taken.end())));
       }
       recoveryPointFiles.wantFlush();
-      flushing = next;
+      flushing = Optional.of(next);
     }
   }
 
@@ -225,7 +234,7 @@ final class RecoveryPointManager {
    */
   void lowerTo(long end, List<Segment> kept) {
     if (last.end() > end) {
-      encodedProducers().ifPresent(bytes -> body.snapshots.writeThrough(end, bytes));
+      encodedProducers().ifPresent(bytes -> body.snapshots().writeThrough(end, bytes));
       last = at(kept);
       lowerThrough();
     } else if (recoveryPointFiles.doubtsFound()) {
@@ -261,7 +270,7 @@ final class RecoveryPointManager {
   }
 
   private int knownProducers() {
-    return body.producers.isEmpty() ? 0 : Math.max(1, body.producers.size());
+    return body.producers().isEmpty() ? 0 : Math.max(1, body.producers().size());
   }
 
   /** Makes sure that the recovery point is not below {@code offset}. */
@@ -313,7 +322,8 @@ final class RecoveryPointManager {
 
   private void moveToEndThrough() {
     body.active().writeIndexes();
-    encodedProducers().ifPresent(bytes -> body.snapshots.writeThrough(body.history().end(), bytes));
+    encodedProducers()
+        .ifPresent(bytes -> body.snapshots().writeThrough(body.history().end(), bytes));
     last = here();
     writeThrough();
     appendedSince = 0;
@@ -353,7 +363,7 @@ final class RecoveryPointManager {
   }
 
   private Optional<byte[]> encodedProducers() {
-    return body.producers.isEmpty() ? Optional.empty() : Optional.of(body.producers.encode());
+    return body.producers().isEmpty() ? Optional.empty() : Optional.of(body.producers().encode());
   }
 
   private List<String> foldersUp() {

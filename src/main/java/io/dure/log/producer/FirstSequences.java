@@ -45,6 +45,10 @@ final class FirstSequences {
     }
   }
 
+  boolean isEmpty() {
+    return lowest.isEmpty();
+  }
+
   void clear() {
     lowest.clear();
   }

@@ -377,6 +377,15 @@ public final class ProducerTable {
 
   // ---- kept ----
 
+  /** Whether a transaction is open or announced, or one has ended since the log was opened. */
+  boolean knowsTransactions() {
+    return firstUnstable() != Long.MAX_VALUE
+        || !announced.isEmpty()
+        || forgottenMarker != Producer.NO_OFFSET
+        || producers.values().stream()
+            .anyMatch(each -> each.lastMarkerOffset != Producer.NO_OFFSET);
+  }
+
   void clear() {
     producers.clear();
     open.clear();

@@ -42,6 +42,10 @@ public final class DeletedFiles {
     fresh.clear();
   }
 
+  public boolean isEmpty() {
+    return fresh.isEmpty() && held.isEmpty();
+  }
+
   /** Closes all files, as the log is being closed. */
   public void closeAll() {
     fresh.forEach(DiskFile::close);

@@ -1,6 +1,5 @@
 package io.dure.log.segment;
 
-import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
@@ -23,13 +22,15 @@ import java.util.function.Function;
 public final class Segment {
   public static final TimedOffset NO_TIME = new TimedOffset(-1, -1);
 
+  private static final int NAME_DIGITS = 20;
+  private static final String LOG = ".log";
   private static final String ABORTED = ".txnindex";
 
   private static final ByteBuffer ZEROS =
       ByteBuffer.allocateDirect(LogSettings.LARGEST_CHUNK_BYTES).asReadOnlyBuffer();
 
   private final Disk disk;
-  private final String path;
+  private final String folder;
   private final long base;
   private Optional<DiskFile> file = Optional.empty();
   private boolean used;
@@ -55,11 +56,20 @@ public final class Segment {
    *
    * @param exact whether exactly this many entries of a file are valid; otherwise all of them are
    */
-  private record IndexTrust(boolean exact, int offsetEntries, int timeEntries) {}
+  private record IndexTrust(boolean exact, int offsetEntries, int timeEntries) {
+    static final IndexTrust ALL = new IndexTrust(false, 0, 0);
+    static final IndexTrust EMPTY = new IndexTrust(true, 0, 0);
+
+    static IndexTrust exactly(int offsetEntries, int timeEntries) {
+      return offsetEntries == 0 && timeEntries == 0
+          ? EMPTY
+          : new IndexTrust(true, offsetEntries, timeEntries);
+    }
+  }
 
   private Segment(Disk disk, String folder, long base, int sizeBytes, IndexTrust trust) {
     this.disk = disk;
-    this.path = folder + "/" + name(base);
+    this.folder = folder;
     this.base = base;
     this.sizeBytes = sizeBytes;
     this.allocatedBytes = sizeBytes;
@@ -69,8 +79,7 @@ public final class Segment {
 
   /** A closed segment, as a recovery point lists it. */
   public static Segment closed(Disk disk, String folder, RecoveryPoint.Extent extent) {
-    var segment =
-        new Segment(disk, folder, extent.base(), extent.sizeBytes(), new IndexTrust(false, 0, 0));
+    var segment = new Segment(disk, folder, extent.base(), extent.sizeBytes(), IndexTrust.ALL);
     segment.abortedSum = extent.aborted();
     segment.version = extent.version();
     return segment;
@@ -84,7 +93,7 @@ public final class Segment {
             folder,
             recoveryPoint.last().base(),
             recoveryPoint.last().sizeBytes(),
-            new IndexTrust(true, recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
+            IndexTrust.exactly(recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
     segment.firstTimestamp = recoveryPoint.firstTimestamp();
     segment.largest = recoveryPoint.largest();
     segment.lastIndexedAt = segment.sizeBytes;
@@ -97,7 +106,7 @@ public final class Segment {
    * An empty segment for a compaction to write. Its file has another name until {@link #takeOver}.
    */
   public static Segment compacted(Disk disk, String folder, long base, int version) {
-    var segment = new Segment(disk, folder, base, 0, new IndexTrust(true, 0, 0));
+    var segment = new Segment(disk, folder, base, 0, IndexTrust.EMPTY);
     segment.version = version;
     // The index files on disk belong to the segment that this one will replace.
     segment.indexes = Optional.of(new Indexes(new OffsetIndex(base), new TimeIndex(base)));
@@ -107,7 +116,7 @@ public final class Segment {
 
   /** Replaces the old segment's file by the compacted one, which stays open. */
   public void takeOver(String from, DiskFile open) {
-    finishTakeOver(disk, path, from);
+    finishTakeOver(disk, path(LOG), from);
     file = Optional.of(open);
     allocatedBytes = sizeBytes;
   }
@@ -122,11 +131,16 @@ public final class Segment {
   }
 
   public static Segment empty(Disk disk, String folder, long base) {
-    return new Segment(disk, folder, base, 0, new IndexTrust(true, 0, 0));
+    return new Segment(disk, folder, base, 0, IndexTrust.EMPTY);
   }
 
   public static String name(long base) {
-    return String.format("%020d.log", base);
+    return name(base, LOG);
+  }
+
+  private static String name(long base, String ending) {
+    String digits = Long.toString(base);
+    return "0".repeat(NAME_DIGITS - digits.length()) + digits + ending;
   }
 
   public RecoveryPoint.Extent extent() {
@@ -172,7 +186,7 @@ public final class Segment {
 
   public DiskFile file() {
     if (file.isEmpty()) {
-      file = Optional.of(disk.open(path));
+      file = Optional.of(disk.open(path(LOG)));
     }
     used = true;
     return file.get();
@@ -441,7 +455,7 @@ public final class Segment {
     boolean doubtful = indexes.isPresent() && indexesFromFile;
     if (doubtful) {
       indexes = Optional.empty();
-      trust = new IndexTrust(true, Integer.MAX_VALUE, Integer.MAX_VALUE);
+      trust = IndexTrust.exactly(Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
     return doubtful;
   }
@@ -536,7 +550,7 @@ public final class Segment {
   public void unloadIndexes() {
     indexes.ifPresent(both -> {
       writeIndexes();
-      trust = new IndexTrust(true, both.offsets().count(), both.times().count());
+      trust = IndexTrust.exactly(both.offsets().count(), both.times().count());
     });
     indexes = Optional.empty();
     if (aborted.isPresent()) {
@@ -552,7 +566,7 @@ public final class Segment {
 
   /** Deletes the files. An open one stays readable until it is closed. */
   public void delete() {
-    disk.delete(path);
+    disk.delete(path(LOG));
     disk.delete(path(".index"));
     disk.delete(path(".timeindex"));
     disk.delete(path(ABORTED));
@@ -566,7 +580,6 @@ public final class Segment {
   }
 
   private String path(String ending) {
-    Check.that(path.endsWith(".log"), "segment path without ending");
-    return path.substring(0, path.length() - 4) + ending;
+    return folder + "/" + name(base, ending);
   }
 }

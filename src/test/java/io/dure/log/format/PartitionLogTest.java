@@ -75,17 +75,18 @@ class PartitionLogTest {
   @Test
   void aLogWhoseFilesAreNumberedInOtherDigitsIsReadOnAndWrittenOn() {
     LogSettings settings = LogSettings.DEFAULT.withSegmentBytes(1_000);
-    Locale before = Locale.getDefault(Locale.Category.FORMAT);
-    Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
-    try {
-      log = PartitionLog.open(disk, "old-0", settings);
-      for (int i = 0; i < 20; i++) {
-        log.appendAsLeader(LogFixture.batch(1, 300, i), 1, 0);
+    log = PartitionLog.open(disk, "old-0", settings);
+    for (int i = 0; i < 20; i++) {
+      log.appendAsLeader(LogFixture.batch(1, 300, i), 1, 0);
+    }
+    LogFixture.flush(log);
+    log.close();
+    for (String name : disk.list("old-0")) {
+      if (Character.isDigit(name.charAt(0))) {
+        long base = Long.parseLong(name.substring(0, 20));
+        String arabic = String.format(Locale.forLanguageTag("ar-EG"), "%020d", base);
+        disk.rename("old-0/" + name, "old-0/" + arabic + name.substring(20));
       }
-      LogFixture.flush(log);
-      log.close();
-    } finally {
-      Locale.setDefault(Locale.Category.FORMAT, before);
     }
     assertThat(disk.list("old-0")).contains("٠٠٠٠٠٠٠٠٠٠٠٠٠٠٠٠٠٠٠٠.log");
 

@@ -398,6 +398,52 @@ class ProducerTableTest {
     assertThat(table.size()).isEqualTo(1);
   }
 
+  private ProducerTable afterPacking() {
+    var producers = new PackedProducers(table);
+    producers.pack();
+    assertThat(producers.firstUnstable()).isEqualTo(table.firstUnstable());
+    return producers.table();
+  }
+
+  @Test
+  void packedProducersAreRecognizedAsBefore() {
+    for (int i = 0; i < 6; i++) {
+      append(3, 2, 3 * i);
+    }
+
+    ProducerTable unpacked = afterPacking();
+
+    assertThat(unpacked).isNotSameAs(table);
+    assertThat(unpacked.states()).isEqualTo(table.states());
+    for (int i = 0; i < 8; i++) {
+      ByteBuffer batch = LogFixture.batch(3, ID, 2, 3 * i);
+      assertThat(unpacked.check(batch)).isEqualTo(table.check(batch));
+    }
+  }
+
+  @Test
+  void packingLosesNothingOfATransactionAtAnyStage() {
+    table.announce(ID, (short) 0, 0, false);
+    assertVerdict(
+        afterPacking().check(transactional(1, 0, 7), guardNow()),
+        ProducerVerdict.Reason.OUT_OF_ORDER_SEQUENCE_NUMBER);
+
+    append(transactional(1, 0, 0));
+    assertThat(afterPacking().firstUnstable()).isZero();
+
+    VerificationGuard taken = guardNow();
+    end(0, 1, false);
+    table.committedTo(nextOffset);
+    assertVerdict(
+        afterPacking().check(transactional(1, 0, 1), taken),
+        ProducerVerdict.Reason.INVALID_TXN_STATE);
+
+    table.expire(1_000_000, 1_000);
+    assertVerdict(
+        afterPacking().check(transactional(1, 0, 0), taken),
+        ProducerVerdict.Reason.INVALID_TXN_STATE);
+  }
+
   private void append(int records, int epoch, int sequence) {
     ByteBuffer batch = LogFixture.batch(records, ID, epoch, sequence);
     batch.putLong(0, nextOffset);
