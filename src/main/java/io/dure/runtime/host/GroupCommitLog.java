@@ -8,9 +8,10 @@ import io.dure.log.format.BatchSpan;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.RecentRecords;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A log with group commit: everything written while one flush is under way becomes durable with the
@@ -37,7 +38,10 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   private final PartitionLog log;
   private final Consumer<FlushTicket> onFlushed;
   private final Consumer<DiskException> onFailed;
-  private final RecentRecords tail;
+
+  /** Absent while no follower needs records from memory. */
+  private Optional<RecentRecords> tail = Optional.empty();
+
   private FlushDelay delay = FlushDelay.NONE;
   private boolean dirty;
 
@@ -55,10 +59,10 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   private boolean markDurable;
   private boolean abandoned;
 
-  /** How {@link #close} leaves the files. */
-  private Runnable closing;
+  /** How {@link #close} leaves the files, unless it flushes them. */
+  private Optional<Runnable> closing = Optional.empty();
 
-  private final ArrayDeque<Runnable> afterFlush = new ArrayDeque<>(0);
+  private List<Runnable> afterFlush = List.of();
   private Optional<Runnable> whenClosed = Optional.empty();
 
   /**
@@ -74,10 +78,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
     this.context = context;
     this.folder = folder;
     this.log = log;
-    this.closing = this::closeWhole;
     this.onFlushed = onFlushed;
     this.onFailed = onFailed;
-    this.tail = new RecentRecords(context.tailBytes());
   }
 
   public PartitionLog log() {
@@ -101,7 +103,10 @@ public final class GroupCommitLog implements JournaledLogs.Log {
     long wallMs = context.clock().plausibleWallMs();
     AppendInfo info = log.appendAsLeader(copied ? alone(batches) : batches, epoch, wallMs);
     if (copied) {
-      tail.add(info.records());
+      if (tail.isEmpty()) {
+        tail = Optional.of(new RecentRecords(context.tailBytes()));
+      }
+      tail.get().add(info.records());
     } else {
       dropRecentRecords();
     }
@@ -130,7 +135,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   }
 
   public void truncateTo(long end) {
-    tail.clear();
+    dropRecentRecords();
     delay.beforeCut();
     log.truncateTo(end);
     written();
@@ -157,7 +162,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    * @param producers see {@link PartitionLog#producersAtStart}
    */
   public void resetTo(long start, ByteBuffer producers) {
-    tail.clear();
+    dropRecentRecords();
     delay.beforeCut();
     log.resetTo(start, producers);
     written();
@@ -173,7 +178,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
 
   /** As {@link #readForPush(long, long, boolean)}, with about {@code maxBytes} at most. */
   public Optional<BatchSpan> readForPush(long from, long upTo, boolean alsoFromFile, int maxBytes) {
-    Optional<BatchSpan> kept = tail.read(from, maxBytes, upTo);
+    Optional<BatchSpan> kept = tail.flatMap(recent -> recent.read(from, maxBytes, upTo));
     return kept.isPresent() || !alsoFromFile
         ? kept
         : Optional.of(log.readSpan(from, maxBytes, upTo));
@@ -181,14 +186,13 @@ public final class GroupCommitLog implements JournaledLogs.Log {
 
   /** Drops the records in memory, because no follower needs them soon. */
   public void dropRecentRecords() {
-    if (!tail.isEmpty()) {
-      tail.clear();
-    }
+    tail.ifPresent(RecentRecords::clear);
+    tail = Optional.empty();
   }
 
   /** Drops the records before {@code end} from memory, because they were sent to all followers. */
   public void dropRecentRecords(long end) {
-    tail.dropBefore(end);
+    tail.ifPresent(recent -> recent.dropBefore(end));
   }
 
   public boolean isIdle() {
@@ -205,7 +209,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   /** Runs {@code task} while no flush is under way: now, or right after the current flush. */
   public void whenNotFlushing(Runnable task) {
     if (flushing) {
-      afterFlush.add(task);
+      afterFlush = Stream.concat(afterFlush.stream(), Stream.of(task)).toList();
     } else {
       task.run();
     }
@@ -301,8 +305,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   public void abandon() {
     abandoned = true;
     context.journaledLogs().remove(this);
-    tail.clear();
-    afterFlush.clear();
+    dropRecentRecords();
+    afterFlush = List.of();
   }
 
   /**
@@ -327,7 +331,9 @@ public final class GroupCommitLog implements JournaledLogs.Log {
       urgent = true;
     }
     onFlushed.accept(ticket);
-    for (Runnable task = afterFlush.poll(); task != null; task = afterFlush.poll()) {
+    while (!afterFlush.isEmpty()) {
+      Runnable task = afterFlush.getFirst();
+      afterFlush = List.copyOf(afterFlush.subList(1, afterFlush.size()));
       task.run();
     }
     flush();
@@ -339,7 +345,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    */
   public void close(Runnable then) {
     context.journaledLogs().remove(this);
-    tail.clear();
+    dropRecentRecords();
     if (abandoned) {
       then.run();
       return;
@@ -353,12 +359,12 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    * failed. In the latter case another flush could succeed without having written the same data.
    */
   public void writeNoMore() {
-    closing = log::closeAsItIs;
+    closing = Optional.of(log::closeAsItIs);
   }
 
   /** Lets {@link #close} prepare the recovery of a log that is damaged at {@code offset}. */
   public void recoverFrom(long offset, String damage) {
-    closing = () -> log.closeForRecovery(offset, damage);
+    closing = Optional.of(() -> log.closeForRecovery(offset, damage));
   }
 
   private void closeWhole() {
@@ -368,7 +374,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
 
   private void closeIfFree() {
     if (!flushing && working == 0 && !abandoned && whenClosed.isPresent()) {
-      closing.run();
+      closing.orElse(this::closeWhole).run();
       whenClosed.get().run();
     }
   }

@@ -327,7 +327,8 @@ final class AssignedReplicas {
             leastEnd,
             context.states().of(partition.id()).epoch());
     PartitionFolders.mark(context.disk(), folder, topic.id());
-    return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, context, loopReplicas);
+    return new ReplicaHost(
+        partition, topic, folder, incarnation.orElseThrow(), log, context, loopReplicas);
   }
 
   // ---- removal ----

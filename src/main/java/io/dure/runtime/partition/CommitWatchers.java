@@ -52,6 +52,10 @@ final class CommitWatchers {
     entries.add(entry);
   }
 
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
   void remove(Entry entry) {
     entries.remove(entry);
   }

@@ -49,6 +49,11 @@ final class LeaderChangeQueue {
     return isOn() && deposed;
   }
 
+  /** Whether no election is on, and no write is held. */
+  boolean isOver() {
+    return !isOn() && held.isEmpty();
+  }
+
   boolean isTooLong(long nowMs) {
     return isOn() && nowMs - sinceMs >= AT_MOST_MS;
   }

@@ -22,7 +22,7 @@ final class LeaderStateReporter {
   private final LoopReplicas loopReplicas;
   private Set<NodeId> keepingUp = Set.of();
   private Set<NodeId> inSync = Set.of();
-  private final Map<NodeId, Long> unreachableSinceMs = new HashMap<>(0);
+  private Map<NodeId, Long> unreachableSinceMs = Map.of();
   private long repeatMs;
 
   LeaderStateReporter(PartitionId id, LoopReplicas loopReplicas) {
@@ -38,7 +38,7 @@ final class LeaderStateReporter {
   void resigned() {
     keepingUp = Set.of();
     inSync = Set.of();
-    unreachableSinceMs.clear();
+    unreachableSinceMs = Map.of();
   }
 
   /** The replicas that keep up and are reachable. Deletions of records wait for them. */
@@ -63,6 +63,9 @@ final class LeaderStateReporter {
   /** Updates {@link #inSync}, and returns the set that the image should have. */
   private Set<NodeId> reported(PartitionImage image) {
     List<NodeId> members = image.members();
+    if (keepingUp.equals(image.inSync())) {
+      keepingUp = image.inSync(); // one set in memory instead of two
+    }
     inSync = keepingUp;
     Set<NodeId> reported = keepingUp;
     for (NodeId node : keepingUp) {
@@ -92,10 +95,15 @@ final class LeaderStateReporter {
    */
   private boolean isAway(NodeId node) {
     if (loopReplicas.context().peerLiveness().reachable(node)) {
-      unreachableSinceMs.remove(node);
+      if (unreachableSinceMs.containsKey(node)) {
+        unreachableSinceMs.remove(node);
+      }
       return false;
     }
     long nowMs = loopReplicas.context().clock().nowMs();
+    if (unreachableSinceMs.isEmpty()) {
+      unreachableSinceMs = new HashMap<>(2);
+    }
     long sinceMs = unreachableSinceMs.computeIfAbsent(node, _ -> nowMs);
     return nowMs - sinceMs >= loopReplicas.replicaSettings().inSyncSettleMs();
   }

@@ -1,7 +1,6 @@
 package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -41,38 +39,25 @@ final class LogStartOffset {
   /** Wall time at which no record has exceeded its retention time. */
   private static final long NOTHING_IS_OLD = Long.MIN_VALUE;
 
-  private final PartitionId id;
+  private final ReplicaHost host;
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
-  private final LeaderStateReporter leaderState;
-  private final LongConsumer startMoved;
   private long wanted;
   private long nextCheckMs = Long.MIN_VALUE;
   private long lastSentMs = Long.MIN_VALUE / 2;
   private Map<NodeId, Long> durableStarts = Map.of();
   private long reportedDurable;
-  private final List<Waiting> waiting = new ArrayList<>(0);
+  private List<Waiting> waiting = List.of();
 
   private record Waiting(
       long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {}
 
-  /**
-   * @param startMoved takes the start of the log's first batch whenever the log's start has moved
-   */
-  LogStartOffset(
-      PartitionId id,
-      LoopContext context,
-      GroupCommitLog groupCommitLog,
-      PartitionState partition,
-      LeaderStateReporter leaderState,
-      LongConsumer startMoved) {
-    this.id = id;
+  LogStartOffset(ReplicaHost host, LoopContext context) {
+    this.host = host;
     this.context = context;
-    this.groupCommitLog = groupCommitLog;
-    this.partition = partition;
-    this.leaderState = leaderState;
-    this.startMoved = startMoved;
+    this.groupCommitLog = host.groupCommitLog();
+    this.partition = host.partition();
   }
 
   // ---- retention ----
@@ -104,7 +89,7 @@ final class LogStartOffset {
     long everyMs = context.settings().retentionCheckMs();
     if (nextCheckMs == Long.MIN_VALUE) {
       // Spreads the first checks after a start, so that partitions are not all checked at once.
-      nextCheckMs = nowMs + Math.floorMod((id.hashCode() * 0x9E3779B9) >>> 1, everyMs);
+      nextCheckMs = nowMs + Math.floorMod((host.id().hashCode() * 0x9E3779B9) >>> 1, everyMs);
       return;
     }
     nextCheckMs = nowMs + everyMs;
@@ -133,6 +118,9 @@ final class LogStartOffset {
     } else if (waiting.size() >= MAX_WAITING) {
       refuse(caller, done, WireError.REQUEST_TIMED_OUT);
     } else {
+      if (waiting.isEmpty()) {
+        waiting = new ArrayList<>(1);
+      }
       waiting.add(new Waiting(to, deadlineMs, caller, done));
       moveTo(to);
       if (groupCommitLog.log().durableStart() < to) {
@@ -160,12 +148,12 @@ final class LogStartOffset {
    * The smallest durable start of the replicas in sync; -1 if they are fewer than a commit quorum.
    */
   private long lowWatermark() {
-    if (leaderState.inSync().stream().filter(partition.image().replicas()::contains).count()
+    if (host.inSync().stream().filter(partition.image().replicas()::contains).count()
         < partition.commitQuorum()) {
       return -1;
     }
     long low = groupCommitLog.log().durableStart();
-    for (NodeId replica : leaderState.inSync()) {
+    for (NodeId replica : host.inSync()) {
       if (!replica.equals(context.settings().self())) {
         low = Math.min(low, durableStarts.getOrDefault(replica, 0L));
       }
@@ -187,7 +175,9 @@ final class LogStartOffset {
 
   private List<Waiting> removeDeletes(Predicate<Waiting> which) {
     List<Waiting> out = waiting.stream().filter(which).toList();
-    waiting.removeAll(out);
+    if (!out.isEmpty()) {
+      waiting.removeAll(out);
+    }
     return out;
   }
 
@@ -210,7 +200,7 @@ final class LogStartOffset {
     long to = Math.min(wanted, partition.highWatermark());
     if (to > groupCommitLog.log().startOffset()) {
       groupCommitLog.moveStart(to);
-      startMoved.accept(groupCommitLog.log().history().start());
+      host.onStartMoved(groupCommitLog.log().history().start());
       sendToFollowers(_ -> true);
     }
   }
@@ -273,7 +263,7 @@ final class LogStartOffset {
         .send(
             to,
             new PeerMessage.LogStart(
-                id,
+                host.id(),
                 partition.adoptedEpoch(),
                 groupCommitLog.log().startOffset(),
                 groupCommitLog.log().durableStart()));

@@ -34,22 +34,12 @@ final class PartitionAppends {
   private final LoopReplicas loopReplicas;
   private final PartitionState partition;
   private final GroupCommitLog groupCommitLog;
-  private final PendingAppends pending;
 
-  /**
-   * @param pending takes the requests whose batches are in the log and not committed yet
-   */
-  PartitionAppends(
-      ReplicaHost host,
-      LoopReplicas loopReplicas,
-      PartitionState partition,
-      GroupCommitLog groupCommitLog,
-      PendingAppends pending) {
+  PartitionAppends(ReplicaHost host, LoopReplicas loopReplicas) {
     this.host = host;
     this.loopReplicas = loopReplicas;
-    this.partition = partition;
-    this.groupCommitLog = groupCommitLog;
-    this.pending = pending;
+    this.partition = host.partition();
+    this.groupCommitLog = host.groupCommitLog();
   }
 
   /** Appends batches of a producer; the parameters are those of {@link Partitions#append}. */
@@ -170,16 +160,18 @@ final class PartitionAppends {
               (e.passes() ? "not now: " : "the disk failed: ") + e.getMessage()));
       return Optional.empty();
     }
-    pending.add(
-        new Waiting(
-            info.endOffset(),
-            sizeBytes,
-            sinceNs,
-            deadlineMs,
-            new AppendOutcome.Committed(
-                info.baseOffset(), info.appendTimeMs(), groupCommitLog.log().startOffset()),
-            caller,
-            done));
+    host.clients()
+        .appends()
+        .add(
+            new Waiting(
+                info.endOffset(),
+                sizeBytes,
+                sinceNs,
+                deadlineMs,
+                new AppendOutcome.Committed(
+                    info.baseOffset(), info.appendTimeMs(), groupCommitLog.log().startOffset()),
+                caller,
+                done));
     host.onAppended(info.endOffset());
     return Optional.of(info);
   }
@@ -221,8 +213,9 @@ final class PartitionAppends {
     if (duplicate.endOffset() <= partition.highWatermark()) {
       Loop.reply(caller, done, answer);
     } else {
-      pending.addRepeated(
-          new Waiting(duplicate.endOffset(), 0, 0, deadlineMs, answer, caller, done));
+      host.clients()
+          .appends()
+          .addRepeated(new Waiting(duplicate.endOffset(), 0, 0, deadlineMs, answer, caller, done));
     }
   }
 

@@ -49,6 +49,11 @@ final class PendingClientRequests {
     return leaderChange;
   }
 
+  /** Whether nothing waits, and no election is under way. */
+  boolean isEmpty() {
+    return appends.isEmpty() && commitWatchers.isEmpty() && leaderChange.isOver();
+  }
+
   /**
    * Runs a write now, or, while an election is under way, as soon as its leader is known.
    *

@@ -29,6 +29,10 @@ final class PendingMarkers {
     }
   }
 
+  boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
   void clear() {
     pending.clear();
   }

@@ -1,8 +1,6 @@
 package io.dure.runtime.partition;
 
 import io.dure.base.DiskException;
-import io.dure.replication.Replica;
-import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 
 /**
@@ -22,8 +20,6 @@ final class ReplicaActivity {
 
   private final ReplicaHost host;
   private final LoopContext context;
-  private final Replica replica;
-  private final GroupCommitLog groupCommitLog;
   private long busyUntilMs;
   private boolean settled;
   private boolean resting;
@@ -32,8 +28,6 @@ final class ReplicaActivity {
   ReplicaActivity(ReplicaHost host, LoopContext context) {
     this.host = host;
     this.context = context;
-    this.replica = host.replica();
-    this.groupCommitLog = host.groupCommitLog();
   }
 
   /** Something happened to the replica. Returns whether the replica was not busy before. */
@@ -47,14 +41,14 @@ final class ReplicaActivity {
 
   boolean isBusy(long nowMs) {
     return nowMs < busyUntilMs
-        || !host.clients().appends().isEmpty()
+        || host.hasPendingAppends()
         || host.start().isWaiting()
-        || !replica.idle();
+        || !host.replica().idle();
   }
 
   void onTick(long nowMs) {
     tickedMs = nowMs;
-    settled = nowMs >= busyUntilMs + SETTLE_MS && !isBusy(nowMs) && groupCommitLog.isIdle();
+    settled = nowMs >= busyUntilMs + SETTLE_MS && !isBusy(nowMs) && host.groupCommitLog().isIdle();
   }
 
   long sinceTickMs(long nowMs) {
@@ -76,11 +70,11 @@ final class ReplicaActivity {
             && !resting
             && nowMs >= busyUntilMs + context.settings().restMs()
             && !isBusy(nowMs)
-            && groupCommitLog.isIdle();
+            && host.groupCommitLog().isIdle();
     if (due) {
       resting = true;
       try {
-        groupCommitLog.log().releaseIdleResources();
+        host.log().releaseIdleResources();
         host.onResting();
         context.states().held(host.id(), host.committedDurableEnd(), context.loop(), () -> {});
       } catch (DiskException e) {

@@ -119,8 +119,7 @@ final class ReplicaEffects {
     groupCommitLog.log().producers().committedTo(highWatermark);
     // The coordinator on this partition hears of a marker before the node that sent the marker is
     // answered, because that node may ask the coordinator at once.
-    host.transactions()
-        .pendingMarkers()
+    host.pendingMarkers()
         .committed(
             highWatermark,
             (marker, offset) -> loopReplicas.listeners().markerCommitted(host, marker, offset));
@@ -133,7 +132,7 @@ final class ReplicaEffects {
     partition.onResigned();
     leaderState.resigned();
     groupCommitLog.dropRecentRecords();
-    host.transactions().pendingMarkers().clear();
+    host.pendingMarkers().clear();
     host.start().onResigned();
     host.clients().resigned();
     loopReplicas.listeners().resigned(host, epoch);

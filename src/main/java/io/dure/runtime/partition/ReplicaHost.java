@@ -21,10 +21,10 @@ import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.FenceHandler.FenceRequest;
-import io.dure.runtime.storage.PartitionFolders;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -42,20 +42,16 @@ public final class ReplicaHost {
   private final GroupCommitLog groupCommitLog;
   private final DurableEndMarker durableEnd;
   private final EarlyAcknowledgements early;
-  private final CompletenessReporter completeness;
   private final Replica replica;
   private final PartitionState partition;
-  private final PendingClientRequests clients;
-  private final PartitionAppends appends;
-  private final TransactionalAppends transactions;
   private final LeaderStateReporter leaderState;
-  private final StuckLeader stuckLeader;
   private final LogStartOffset start;
-  private final ReplicaEffects effects;
   private final ReplicaActivity activity;
   private final PartitionLoad load = new PartitionLoad();
 
-  private final ArrayDeque<ReplicaEvent> events = new ArrayDeque<>(2);
+  /** Absent while the replica is idle. */
+  private Optional<ReplicaWork> work = Optional.empty();
+
   private final boolean beganEmpty;
   private boolean stepping;
   private boolean closed;
@@ -65,6 +61,7 @@ public final class ReplicaHost {
   ReplicaHost(
       PartitionImage image,
       TopicImage topic,
+      String folder,
       Incarnation incarnation,
       PartitionLog log,
       LoopContext context,
@@ -75,11 +72,9 @@ public final class ReplicaHost {
     this.context = context;
     this.loopReplicas = loopReplicas;
     this.durableEnd = new DurableEndMarker(id, log, context, this::onFlushed);
-    String folder = PartitionFolders.name(topicName, id.index());
     this.groupCommitLog = new GroupCommitLog(context, folder, log, durableEnd::flushed, this::fail);
     this.early = new EarlyAcknowledgements(this, context, groupCommitLog, durableEnd);
     groupCommitLog.delayFlushes(early);
-    this.completeness = CompletenessReporter.ofPartition(log, folder, early::loss);
     this.replica =
         new Replica(
             context.settings().self(),
@@ -91,27 +86,31 @@ public final class ReplicaHost {
             loopReplicas.replicaSettings());
     replica.compactedBefore(log.lastCompactedEnd());
     this.partition = new PartitionState(image, topic.internal(), context, replica);
-    this.clients =
-        new PendingClientRequests(
-            partition,
-            loopReplicas.waitingBytes(),
-            loopReplicas.metrics().commits(),
-            context.clock());
-    this.appends =
-        new PartitionAppends(this, loopReplicas, partition, groupCommitLog, clients.appends());
-    this.transactions = new TransactionalAppends(this, loopReplicas, appends);
     this.leaderState = new LeaderStateReporter(id, loopReplicas);
-    this.stuckLeader = new StuckLeader(this, loopReplicas);
-    this.start =
-        new LogStartOffset(
-            id,
-            context,
-            groupCommitLog,
-            partition,
-            leaderState,
-            batchStart -> on(new ReplicaEvent.StartMoved(batchStart)));
+    this.start = new LogStartOffset(this, context);
     this.activity = new ReplicaActivity(this, context);
-    this.effects = new ReplicaEffects(this, context, loopReplicas, durableEnd, leaderState);
+  }
+
+  private ReplicaWork work() {
+    if (work.isEmpty()) {
+      work =
+          Optional.of(
+              new ReplicaWork(
+                  new ArrayDeque<>(2),
+                  new ReplicaEffects(this, context, loopReplicas, durableEnd, leaderState),
+                  new PendingClientRequests(
+                      partition,
+                      loopReplicas.waitingBytes(),
+                      loopReplicas.metrics().commits(),
+                      context.clock()),
+                  new PendingMarkers(),
+                  new StuckLeader(this, loopReplicas)));
+    }
+    return work.get();
+  }
+
+  private CompletenessReporter completeness() {
+    return CompletenessReporter.ofPartition(log(), folder(), early::loss);
   }
 
   /** The durable state of the replica; incomplete if its log lacks something. */
@@ -122,7 +121,7 @@ public final class ReplicaHost {
       state = known.incomplete();
     }
     if (state.isIncomplete()) {
-      completeness.foundIncomplete();
+      completeness().foundIncomplete();
     }
     return state;
   }
@@ -167,20 +166,35 @@ public final class ReplicaHost {
   }
 
   PartitionAppends appends() {
-    return appends;
+    return new PartitionAppends(this, loopReplicas);
   }
 
   TransactionalAppends transactions() {
-    return transactions;
+    return new TransactionalAppends(this, loopReplicas, appends());
+  }
+
+  /** Markers that are in the log and not committed yet. */
+  PendingMarkers pendingMarkers() {
+    return work().markers();
   }
 
   /** The client requests that wait here. */
   PendingClientRequests clients() {
-    return clients;
+    return work().clients();
+  }
+
+  /** Whether an append waits to be committed. */
+  boolean hasPendingAppends() {
+    return work.isPresent() && !clients().appends().isEmpty();
   }
 
   LogStartOffset start() {
     return start;
+  }
+
+  /** See {@link LeaderStateReporter#inSync}. */
+  Set<NodeId> inSync() {
+    return leaderState.inSync();
   }
 
   /** Whether the replica is busy or idle. */
@@ -209,7 +223,7 @@ public final class ReplicaHost {
 
   /** Why this replica may hold less than it has acknowledged; empty if it is complete. */
   Optional<String> incomplete() {
-    return replica.state().isIncomplete() ? Optional.of(completeness.reason()) : Optional.empty();
+    return replica.state().isIncomplete() ? Optional.of(completeness().reason()) : Optional.empty();
   }
 
   /**
@@ -218,8 +232,7 @@ public final class ReplicaHost {
    */
   long lastStable() {
     PartitionLog log = groupCommitLog.log();
-    return Math.min(
-        partition.highWatermark(), Math.max(log.startOffset(), log.producers().firstUnstable()));
+    return Math.min(partition.highWatermark(), Math.max(log.startOffset(), log.firstUnstable()));
   }
 
   /**
@@ -264,7 +277,7 @@ public final class ReplicaHost {
                   newer.replicas(),
                   learners,
                   newer.commitQuorum())));
-      clients.commitWatchers().wakeAll();
+      clients().commitWatchers().wakeAll();
     }
   }
 
@@ -281,7 +294,7 @@ public final class ReplicaHost {
   }
 
   void onFence(FenceRequest request, int epoch) {
-    effects.onFenceRequest(request);
+    work().effects().onFenceRequest(request);
     on(new ReplicaEvent.Fenced(epoch));
   }
 
@@ -297,16 +310,16 @@ public final class ReplicaHost {
     }
     boolean mayLack =
         message instanceof ReplicaMessage.Acknowledged && !replica.state().isIncomplete();
-    long acknowledged = stuckLeader.acknowledged();
+    long acknowledged = work().stuckLeader().acknowledged();
     on(new ReplicaEvent.Received(from, message));
     if (message instanceof ReplicaMessage.Began) {
       start.onFollowerBegan(from);
     }
-    if (stuckLeader.acknowledged() > acknowledged) {
+    if (work().stuckLeader().acknowledged() > acknowledged) {
       loopReplicas.onFollowerProgress(from);
     }
     if (mayLack && replica.state().isIncomplete()) {
-      completeness.becameIncomplete();
+      completeness().becameIncomplete();
     }
   }
 
@@ -320,6 +333,11 @@ public final class ReplicaHost {
   /** A batch was appended to the log as leader; {@code end} is its end (exclusive). */
   void onAppended(long end) {
     on(new ReplicaEvent.Appended(end));
+  }
+
+  /** The log's first batch begins at {@code batchStart} now. */
+  void onStartMoved(long batchStart) {
+    on(new ReplicaEvent.StartMoved(batchStart));
   }
 
   private void onFlushed(FlushTicket ticket) {
@@ -345,6 +363,7 @@ public final class ReplicaHost {
   /** The log was idle for long, and is flushed. */
   void onResting() {
     early.resting();
+    replica.rest(history());
   }
 
   /** The state is durable. */
@@ -355,7 +374,7 @@ public final class ReplicaHost {
     if (!closed && before && !replica.durable().isIncomplete()) {
       groupCommitLog.log().isComplete();
       early.complete();
-      completeness.becameComplete();
+      completeness().becameComplete();
     }
   }
 
@@ -365,7 +384,7 @@ public final class ReplicaHost {
    */
   void onTick(long nowMs) {
     activity.onTick(nowMs);
-    clients.expire(nowMs);
+    clients().expire(nowMs);
     if (closed) {
       return;
     }
@@ -378,16 +397,20 @@ public final class ReplicaHost {
     if (closed) {
       return;
     }
-    clients.endLongLeaderChange(nowMs);
+    clients().endLongLeaderChange(nowMs);
     boolean busy = activity.isBusy(nowMs);
     step(new ReplicaEvent.Tick(nowMs));
     durableEnd.onTick(nowMs, committedDurableEnd());
     if (!busy && groupCommitLog.isIdle()) {
       groupCommitLog.dropRecentRecords();
     }
-    stuckLeader.onTick(nowMs);
+    work().stuckLeader().onTick(nowMs);
     if (partition.leads() && leaderState.isDue(nowMs)) {
-      effects.reportToController();
+      work().effects().reportToController();
+    }
+    // A fence is answered when the state is durable, and the effects know to whom.
+    if (!busy && !stepping && replica.state().equals(replica.durable()) && work().isDone()) {
+      work = Optional.empty();
     }
   }
 
@@ -412,13 +435,13 @@ public final class ReplicaHost {
   }
 
   private void step(ReplicaEvent event) {
-    events.add(event);
+    work().events().add(event);
     if (stepping) {
       return;
     }
     try {
       stepAll();
-      clients.leaderChange().drain();
+      clients().leaderChange().drain();
     } catch (DiskException e) {
       writeFailed(e);
     } catch (RuntimeException e) {
@@ -428,17 +451,18 @@ public final class ReplicaHost {
 
   private void stepAll() {
     stepping = true;
-    for (ReplicaEvent next = events.poll(); next != null; next = events.poll()) {
+    ArrayDeque<ReplicaEvent> queue = work().events();
+    for (ReplicaEvent next = queue.poll(); next != null; next = queue.poll()) {
       if (next instanceof ReplicaEvent.Fenced(int epoch)
           && epoch > replica.epoch()
           && !partition.isInternal()) {
-        clients.leaderChange().begin(context.clock().nowMs(), partition.leads());
+        clients().leaderChange().begin(context.clock().nowMs(), partition.leads());
       }
       for (ReplicaEffect effect : replica.step(next)) {
-        effects.run(effect);
+        work().effects().run(effect);
       }
       if (replica.leader().isPresent()) {
-        clients.endLeaderChange();
+        clients().endLeaderChange();
       }
     }
     stepping = false;
@@ -446,7 +470,7 @@ public final class ReplicaHost {
 
   /** What {@code event} leads to comes before the events that wait. */
   void onNext(ReplicaEvent event) {
-    events.addFirst(event);
+    work().events().addFirst(event);
   }
 
   // ---- failures and the end ----
@@ -492,7 +516,7 @@ public final class ReplicaHost {
     }
     closed = true;
     stepping = false;
-    events.clear();
+    work().events().clear();
     groupCommitLog.abandon();
     endLeadership();
     loopReplicas.assigned().onFailed(this, why);
@@ -507,18 +531,18 @@ public final class ReplicaHost {
       return;
     }
     stepping = false;
-    events.clear();
+    work().events().clear();
     loopReplicas.assigned().onDamaged(this, damage);
     groupCommitLog.recoverFrom(history().end(), String.valueOf(damage.getMessage()));
     close(() -> loopReplicas.failed().retry(id));
   }
 
   private void endLeadership() {
-    clients.endLeaderChange();
+    clients().endLeaderChange();
     if (partition.leads()) {
-      effects.onResigned(partition.ledEpoch());
+      work().effects().onResigned(partition.ledEpoch());
     }
-    clients.close();
+    clients().close();
   }
 
   /** Closes the replica and its log, then runs {@code then}. Waiting requests are answered. */

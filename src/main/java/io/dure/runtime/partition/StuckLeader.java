@@ -60,6 +60,11 @@ final class StuckLeader {
     tickMs = nowMs;
   }
 
+  /** Whether this replica leads, and could not commit at the last tick. */
+  boolean isCounting() {
+    return host.replica().leads() && !committed;
+  }
+
   /** Grows with each acknowledgement of a follower; 0 unless this replica leads. */
   long acknowledged() {
     return host.replica().role() instanceof Role.Leading(var leadership)

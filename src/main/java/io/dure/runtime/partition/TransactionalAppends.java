@@ -35,17 +35,11 @@ final class TransactionalAppends {
   private final ReplicaHost host;
   private final LoopReplicas loopReplicas;
   private final PartitionAppends appends;
-  private final PendingMarkers pendingMarkers = new PendingMarkers();
 
   TransactionalAppends(ReplicaHost host, LoopReplicas loopReplicas, PartitionAppends appends) {
     this.host = host;
     this.loopReplicas = loopReplicas;
     this.appends = appends;
-  }
-
-  /** Markers that are in the log and not committed yet. */
-  PendingMarkers pendingMarkers() {
-    return pendingMarkers;
   }
 
   /**
@@ -107,7 +101,7 @@ final class TransactionalAppends {
     }
     switch (host.log().producers().check(marker)) {
       case ProducerVerdict.Accepted _ -> {
-        pendingMarkers.appended(host.log().endOffset(), marker);
+        host.pendingMarkers().appended(host.log().endOffset(), marker);
         var _ = appends.appendNow(batch, deadlineMs, caller, done);
       }
       case ProducerVerdict.Refused refused -> Loop.reply(caller, done, appends.refused(refused));

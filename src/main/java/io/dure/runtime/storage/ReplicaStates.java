@@ -363,9 +363,9 @@ public final class ReplicaStates {
   }
 
   private void put(ReplicaStateEntry entry) {
-    if (entry.isForgotten()) {
-      live.remove(entry.key());
-    } else {
+    // Removed in any case, or the map would keep the former entry's key beside that of this one.
+    live.remove(entry.key());
+    if (!entry.isForgotten()) {
       live.put(entry.key(), entry);
     }
   }
