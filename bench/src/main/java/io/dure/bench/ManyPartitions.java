@@ -19,8 +19,17 @@ final class ManyPartitions {
   /** Until what the creation has left to do is done; then as long again is measured. */
   private static final int IDLE_MS = 10_000;
 
+  /** With the default size of batches, the producer's memory would last for 2,048 partitions. */
   private static final Map<String, Object> PATIENT =
-      Map.of("acks", "all", "max.block.ms", PATIENCE_MS, "delivery.timeout.ms", PATIENCE_MS);
+      Map.of(
+          "acks",
+          "all",
+          "max.block.ms",
+          PATIENCE_MS,
+          "delivery.timeout.ms",
+          PATIENCE_MS,
+          "batch.size",
+          256);
 
   private final Cluster cluster;
   private final Clients clients;
@@ -39,16 +48,9 @@ final class ManyPartitions {
     String topic = "many-" + partitions;
     double before = ProcStat.residentMb(pids);
     long startedNs = System.nanoTime();
-    clients.createTopicWithoutWaiting(topic, partitions);
-    double createdMs = (System.nanoTime() - startedNs) / 1e6;
-    try (var producer = clients.producer(PATIENT)) {
-      writeToEach(producer, topic, IntStream.range(0, partitions).boxed().toList());
-    }
+    double createdMs = createAndWrite(topic, partitions);
     double writtenMs = (System.nanoTime() - startedNs) / 1e6;
-    Thread.sleep(IDLE_MS);
-    double cpu = ProcStat.cpuSeconds(pids);
-    Thread.sleep(IDLE_MS);
-    double idle = (ProcStat.cpuSeconds(pids) - cpu) * 1_000 / IDLE_MS * 100 / pids.size();
+    double idle = idlePerCent(pids);
     double resident = ProcStat.residentMb(pids);
     var figures =
         new Figures()
@@ -61,6 +63,59 @@ final class ManyPartitions {
     }
     delete(topic);
     return figures;
+  }
+
+  /**
+   * What partitions with a record each cost once the brokers have closed their files, which takes
+   * some minutes; after ten it is measured anyway.
+   */
+  Figures atRest(int partitions) throws Exception {
+    List<Long> pids = cluster.pids();
+    String topic = "resting-" + partitions;
+    long[] before = LiveHeap.bytes(pids);
+    long files = ProcStat.openFiles(pids);
+    double idleBefore = idlePerCent(pids);
+    createAndWrite(topic, partitions);
+    long deadlineNs = System.nanoTime() + PATIENCE_MS * 1_000_000L;
+    while (ProcStat.openFiles(pids) > files + partitions / 100 && System.nanoTime() < deadlineNs) {
+      Thread.sleep(IDLE_MS);
+    }
+    var figures =
+        new Figures()
+            .put("idle CPU % each without them", idleBefore)
+            .put("idle CPU % each", idlePerCent(pids));
+    long[] after = LiveHeap.bytes(pids);
+    var more =
+        IntStream.range(0, after.length)
+            .mapToLong(i -> (after[i] - before[i]) / partitions)
+            .summaryStatistics();
+    figures
+        .put("heap bytes for one, least", more.getMin())
+        .put("heap bytes for one, most", more.getMax());
+    if (cluster.nodes() > 1) {
+      failover(topic, figures);
+    }
+    delete(topic);
+    return figures;
+  }
+
+  /** Returns the milliseconds until the topic was created. */
+  private double createAndWrite(String topic, int partitions) throws Exception {
+    long startedNs = System.nanoTime();
+    clients.createTopicWithoutWaiting(topic, partitions);
+    double createdMs = (System.nanoTime() - startedNs) / 1e6;
+    try (var producer = clients.producer(PATIENT)) {
+      writeToEach(producer, topic, IntStream.range(0, partitions).boxed().toList());
+    }
+    return createdMs;
+  }
+
+  /** The share of a processor that a broker uses while it is left alone. */
+  private static double idlePerCent(List<Long> pids) throws InterruptedException {
+    Thread.sleep(IDLE_MS);
+    double cpu = ProcStat.cpuSeconds(pids);
+    Thread.sleep(IDLE_MS);
+    return (ProcStat.cpuSeconds(pids) - cpu) * 1_000 / IDLE_MS * 100 / pids.size();
   }
 
   /**
@@ -92,19 +147,28 @@ final class ManyPartitions {
   }
 
   /**
-   * How long it takes until each partition that a killed broker led has acknowledged a record, and
-   * until that broker is in sync again.
+   * How long it takes until each partition that a killed broker led has another leader, until each
+   * has acknowledged a record after that, and until that broker is in sync again.
    */
   private void failover(String topic, Figures figures) throws Exception {
     Map<Integer, List<Integer>> led = clients.ledPartitions(topic);
     int victim = led.keySet().iterator().next();
-    try (var producer = clients.producer(PATIENT)) {
+    List<String> others =
+        led.keySet().stream().filter(node -> node != victim).map(cluster::address).toList();
+    try (var producer = clients.producer(PATIENT);
+        var probe = new LeaderProbe(others, topic)) {
       // So that it has its connections and knows the leaders.
       for (List<Integer> each : led.values()) {
         writeToEach(producer, topic, each.subList(0, 1));
       }
-      cluster.kill(victim);
+      List<Integer> kept =
+          led.get(led.keySet().stream().filter(node -> node != victim).findAny().orElseThrow());
+      probe.await(kept);
+      // The others begin while the process is still ending.
       long killedNs = System.nanoTime();
+      cluster.kill(victim);
+      probe.await(led.get(victim));
+      figures.put("led again after a death ms", (System.nanoTime() - killedNs) / 1e6);
       writeToEach(producer, topic, led.get(victim));
       figures.put("written to after a death ms", (System.nanoTime() - killedNs) / 1e6);
     } finally {

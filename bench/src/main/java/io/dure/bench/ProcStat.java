@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** What processes have used, from {@code /proc}. A process that ended counts as zero. */
 final class ProcStat {
@@ -42,6 +43,17 @@ final class ProcStat {
             .average()
             .orElse(0)
         / 1024;
+  }
+
+  /** The files and sockets that the processes have open, all together. */
+  static long openFiles(List<Long> pids) throws IOException {
+    long count = 0;
+    for (long pid : pids) {
+      try (Stream<Path> open = Files.list(Path.of("/proc", String.valueOf(pid), "fd"))) {
+        count += open.count();
+      }
+    }
+    return count;
   }
 
   private static String read(long pid, String file) {
