@@ -139,6 +139,26 @@ class JournaledRecordsTest {
     assertThat(isMarked(node)).isFalse();
   }
 
+  /** With the mark, a power cut would bring the records back from the journal. */
+  @Test
+  void aMarkThatAnEarlierProcessHasRemovedCannotReturnAfterACut() {
+    start(1);
+    NodeId node = cluster.voters().getFirst();
+    // As if the process were killed while it removes the mark.
+    cluster.kill(node);
+    cluster.disk(node).delete("t-0/unflushed");
+    cluster.disk(node).delete("t-0/unflushed.copy");
+    cluster.start(node);
+    LoopReplicas replicas = cluster.node(node).shards().getFirst();
+    cluster.runUntil("it is open", 10_000, () -> replicas.host(partition(0)).isPresent());
+    assertThat(cluster.disk(node).durableFiles("t-0")).containsKey("unflushed");
+
+    replicas.host(partition(0)).orElseThrow().groupCommitLog().truncateTo(4);
+
+    assertThat(cluster.disk(node).durableFiles("t-0"))
+        .doesNotContainKeys("unflushed", "unflushed.copy");
+  }
+
   @Test
   void manyLogsWithFewAppendsShareTheirFlushes() {
     start(1);
