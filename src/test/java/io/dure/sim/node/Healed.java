@@ -17,6 +17,7 @@ import io.dure.sim.Violation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -223,6 +224,8 @@ final class Healed {
               .formatted(partition, all.stream().map(each -> each.log().startOffset()).toList()));
     }
     if (found.isEmpty()) {
+      // Batches that a damaged leader committed could not be read then. All have to agree on them.
+      Map<Long, Batch> unseen = new HashMap<>();
       for (NodeProbe.Replica replica : all) {
         long start = replica.log().history().start();
         if (truth.isCompacted()) {
@@ -230,7 +233,12 @@ final class Healed {
           continue;
         }
         List<Batch> expected = truth.all().stream().filter(each -> each.base() >= start).toList();
-        if (!Batch.of(replica.log(), start, truth.end()).equals(expected)) {
+        List<Batch> held = new ArrayList<>(Batch.of(replica.log(), start, truth.end()));
+        held.removeIf(batch ->
+            truth.mayBeUnseen(batch.base())
+                && truth.at(batch.base()).isEmpty()
+                && unseen.computeIfAbsent(batch.base(), _ -> batch).equals(batch));
+        if (!held.equals(expected)) {
           throw new Violation("a replica of " + partition + " is not what was committed");
         }
       }
