@@ -18,6 +18,7 @@ final class ReportedLoads implements PartitionWeights {
   /** Of ten partitions that a broker leads, at least this many must be known for a plan. */
   private static final int ENOUGH_OF_TEN = 9;
 
+  /** Without the id of a report, which would stay in memory beside that of the image. */
   private record Load(long bytes, long bytesPerSecond) {}
 
   private final Map<PartitionId, Load> loads;

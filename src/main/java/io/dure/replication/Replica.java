@@ -60,6 +60,7 @@ public final class Replica {
 
   private final ReplicaContext context;
   private final FollowerSide following;
+  private final LeaderSide leading;
   private Incarnation incarnation;
   private int unansweredFence = -1;
 
@@ -90,11 +91,7 @@ public final class Replica {
     this.incarnation = incarnation;
     this.context = new ReplicaContext(self, restored, namedEpoch, history, flushedEnd, settings);
     this.following = new FollowerSide(context);
-  }
-
-  /** Has no state of its own, so it is not kept. */
-  private LeaderSide leading() {
-    return new LeaderSide(context);
+    this.leading = new LeaderSide(context);
   }
 
   /**
@@ -139,7 +136,7 @@ public final class Replica {
       case ReplicaEvent.Flushed e -> onFlushed(e.generation(), e.end());
       case ReplicaEvent.Persisted e -> onPersisted(e.state());
       case ReplicaEvent.Sent e ->
-          asLeaderOf(e.epoch(), e.to(), (_, f) -> leading().onSent(f, e.end()));
+          asLeaderOf(e.epoch(), e.to(), (_, f) -> leading.onSent(f, e.end()));
       case ReplicaEvent.StartMoved e -> onStartMoved(e.start());
       case ReplicaEvent.PeerConnected e -> onPeerConnected(e.peer());
       case ReplicaEvent.Tick e -> onTick(e.nowMs());
@@ -212,7 +209,7 @@ public final class Replica {
   /** Whether this replica leads and {@code node}, possibly itself, is in sync. */
   public boolean hasInSync(NodeId node) {
     return role instanceof Role.Leading(Leadership leadership)
-        && leading().isInSync(leadership, node);
+        && leading.isInSync(leadership, node);
   }
 
   /**
@@ -257,7 +254,7 @@ public final class Replica {
     return switch (role) {
       case Role.Unattached _, Role.Copying _ -> true;
       case Role.Following _, Role.AwaitingReset _ -> false;
-      case Role.Leading(Leadership leadership) -> leading().quiet(leadership);
+      case Role.Leading(Leadership leadership) -> leading.quiet(leadership);
     };
   }
 
@@ -310,7 +307,7 @@ public final class Replica {
     answerFence();
     if (justJoined) {
       switch (role) {
-        case Role.Leading(Leadership leadership) -> leading().onDurable(leadership);
+        case Role.Leading(Leadership leadership) -> leading.onDurable(leadership);
         case Role.Copying copying -> context.send(copying.leader(), following.acked());
         case Role.Unattached _, Role.Following _, Role.AwaitingReset _ -> {}
       }
@@ -360,7 +357,7 @@ public final class Replica {
     boolean thisLife = appointment.leaderIncarnation().equals(incarnation);
     if (!newer && role instanceof Role.Leading(Leadership leadership)) {
       if (thisLife) {
-        leading().takeMembers(leadership, appointment);
+        leading.takeMembers(leadership, appointment);
       }
     } else if (thisLife) {
       lead(appointment);
@@ -372,7 +369,7 @@ public final class Replica {
   private void onVotersChanged(Appointment appointment) {
     if (role instanceof Role.Leading(Leadership leadership)
         && appointment.epoch() == context.epoch()) {
-      leading().takeVoters(leadership, appointment);
+      leading.takeVoters(leadership, appointment);
     }
   }
 
@@ -380,7 +377,7 @@ public final class Replica {
     var leadership = new Leadership(context.self, appointment, context.history(), context.settings);
     enter(appointment.epoch(), new Role.Leading(leadership));
     following.leads();
-    leading().begin(leadership);
+    leading.begin(leadership);
   }
 
   // ---- messages ----
@@ -416,10 +413,9 @@ public final class Replica {
           onRestart(from, m);
         }
       }
-      case ReplicaMessage.Follow _ -> asLeaderOf(epoch, from, (_, f) -> leading().beginAnew(f));
-      case ReplicaMessage.Began m ->
-          asLeaderOf(epoch, from, (_, f) -> leading().onBegan(f, m.end()));
-      case ReplicaMessage.Acked m -> asLeaderOf(epoch, from, (l, f) -> leading().onAcked(l, f, m));
+      case ReplicaMessage.Follow _ -> asLeaderOf(epoch, from, (_, f) -> leading.beginAnew(f));
+      case ReplicaMessage.Began m -> asLeaderOf(epoch, from, (_, f) -> leading.onBegan(f, m.end()));
+      case ReplicaMessage.Acked m -> asLeaderOf(epoch, from, (l, f) -> leading.onAcked(l, f, m));
     }
   }
 
@@ -470,7 +466,7 @@ public final class Replica {
 
   private void asLeaderOf(int epoch, NodeId from, LeaderSide.LeaderStep then) {
     if (epoch == context.epoch() && role instanceof Role.Leading(Leadership leadership)) {
-      leading().with(leadership, from, then);
+      leading.with(leadership, from, then);
     }
   }
 
@@ -480,14 +476,14 @@ public final class Replica {
     Check.that(leads(), "records appended by a replica that does not lead");
     context.appended(end);
     if (role instanceof Role.Leading(Leadership leadership)) {
-      leading().pumpAll(leadership);
+      leading.pumpAll(leadership);
     }
   }
 
   private void onFlushed(long generation, long end) {
     if (context.onFlushed(generation, end)) {
       switch (role) {
-        case Role.Leading(Leadership leadership) -> leading().onDurable(leadership);
+        case Role.Leading(Leadership leadership) -> leading.onDurable(leadership);
         case Role.Copying copying -> following.onFlushed(copying);
         case Role.Unattached _, Role.Following _, Role.AwaitingReset _ -> {}
       }
@@ -501,14 +497,14 @@ public final class Replica {
   }
 
   private void onPeerConnected(NodeId peer) {
-    asLeaderOf(context.epoch(), peer, (_, f) -> leading().beginAnew(f));
+    asLeaderOf(context.epoch(), peer, (_, f) -> leading.beginAnew(f));
     following.onConnected(role, peer);
   }
 
   private void onTick(long nowMs) {
     context.advanceTime(nowMs);
     switch (role) {
-      case Role.Leading(Leadership leadership) -> leading().onTick(leadership);
+      case Role.Leading(Leadership leadership) -> leading.onTick(leadership);
       case Role.Following(NodeId leader) -> following.repeatFollow(leader);
       case Role.AwaitingReset(NodeId leader, long _) -> following.repeatFollow(leader);
       case Role.Unattached _, Role.Copying _ -> {}

@@ -90,6 +90,10 @@ final class Cluster implements AutoCloseable {
     return system;
   }
 
+  boolean hasTls() {
+    return tls.isPresent();
+  }
+
   int nodes() {
     return nodes;
   }

@@ -56,7 +56,7 @@ final class Compare implements Callable<Integer> {
       split = ",",
       defaultValue =
           "startup,idle,produce,consume,small,latency,growth,partitions,failover,restart",
-      description = "Default ${DEFAULT-VALUE}. There is also rest, which waits for ten minutes.")
+      description = "Default ${DEFAULT-VALUE}. There is also rest, which takes ten minutes.")
   List<String> what = List.of();
 
   @Option(
@@ -270,7 +270,7 @@ final class Compare implements Callable<Integer> {
             "10000 partitions at rest",
             each -> new ManyPartitions(each.cluster()).atRest(10_000)));
     // Prepared requests are sent without TLS.
-    rows.removeIf(row -> tls && List.of("growth", "partitions", "rest").contains(row.what()));
+    rows.removeIf(row -> tls && row.what().equals("growth"));
     return rows;
   }
 

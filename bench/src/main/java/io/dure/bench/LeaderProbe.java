@@ -1,12 +1,15 @@
 package io.dure.bench;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.io.UncheckedIOException;
+import java.nio.channels.ClosedChannelException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
@@ -23,8 +26,10 @@ import org.apache.kafka.common.requests.RequestHeader;
  */
 final class LeaderProbe implements AutoCloseable {
   private static final short VERSION = 6;
+  private static final int PATIENCE_MINUTES = 10;
+
+  /** Between two questions: nothing announces a new leader. A figure may be so much too high. */
   private static final long PAUSE_MS = 20;
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   /** So many partitions are asked for until they have leaders. Asking for all would delay that. */
   private static final int SAMPLE = 20;
@@ -47,16 +52,25 @@ final class LeaderProbe implements AutoCloseable {
     for (int i = 0; i < SAMPLE; i++) {
       sample.add(partitions.get((partitions.size() - 1) * i / (SAMPLE - 1)));
     }
-    askUntilNone(sample);
-    askUntilNone(new TreeSet<>(partitions));
+    // Closing also ends the wait for a broker that does not answer at all.
+    CompletableFuture<Void> limit =
+        CompletableFuture.runAsync(
+            this::close, CompletableFuture.delayedExecutor(PATIENCE_MINUTES, TimeUnit.MINUTES));
+    try {
+      askUntilNone(sample);
+      askUntilNone(new TreeSet<>(partitions));
+    } catch (ClosedChannelException e) {
+      throw new IOException(
+          "partitions of %s have no leader after %d minutes; the brokers' logs may say why"
+              .formatted(topic, PATIENCE_MINUTES),
+          e);
+    } finally {
+      limit.cancel(false);
+    }
   }
 
   private void askUntilNone(Set<Integer> left) throws IOException, InterruptedException {
-    long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
     for (ask(left); !left.isEmpty(); ask(left)) {
-      if (System.nanoTime() > deadlineNs) {
-        throw new IOException(left.size() + " partitions of " + topic + " get no leader");
-      }
       Thread.sleep(PAUSE_MS);
     }
   }
@@ -92,9 +106,13 @@ final class LeaderProbe implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    for (Wire broker : brokers) {
-      broker.close();
+  public void close() {
+    try {
+      for (Wire broker : brokers) {
+        broker.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }

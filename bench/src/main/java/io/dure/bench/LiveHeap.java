@@ -1,18 +1,20 @@
 package io.dure.bench;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** The objects that a running JVM keeps, as {@code jcmd} counts them after a full collection. */
 final class LiveHeap {
   private static final int BYTES_COLUMN = 2;
+  private static final int PATIENCE_SECONDS = 60;
 
   private LiveHeap() {}
 
   /** Their bytes, for each of the processes. */
-  static long[] bytes(List<Long> pids) throws IOException {
+  static long[] bytes(List<Long> pids) throws IOException, InterruptedException {
     long[] bytes = new long[pids.size()];
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = bytes(pids.get(i));
@@ -20,11 +22,30 @@ final class LiveHeap {
     return bytes;
   }
 
-  private static long bytes(long pid) throws IOException {
+  private static String histogram(long pid) throws IOException, InterruptedException {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    Process process = new ProcessBuilder(jcmd, "" + pid, "GC.class_histogram").start();
+    Path output = Files.createTempFile("dure-histogram", ".txt");
+    try {
+      Process process =
+          new ProcessBuilder(jcmd, "" + pid, "GC.class_histogram")
+              .redirectErrorStream(true)
+              .redirectOutput(output.toFile())
+              .start();
+      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+        process.destroyForcibly();
+        throw new IOException(
+            "jcmd cannot count the heap of broker process %d; see whether it still runs: %s"
+                .formatted(pid, Files.readString(output).lines().limit(3).toList()));
+      }
+      return Files.readString(output);
+    } finally {
+      Files.delete(output);
+    }
+  }
+
+  private static long bytes(long pid) throws IOException, InterruptedException {
     // The collector fills gaps that it does not close with such objects.
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+    return histogram(pid)
         .lines()
         .filter(
             line -> line.matches(" *\\d+: +\\d+ .*") && !line.contains("jdk.internal.vm.Filler"))

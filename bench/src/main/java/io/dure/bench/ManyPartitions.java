@@ -78,10 +78,11 @@ final class ManyPartitions {
     createAndWrite(topic, partitions);
     long deadlineNs = System.nanoTime() + PATIENCE_MS * 1_000_000L;
     while (ProcStat.openFiles(pids) > files + partitions / 100 && System.nanoTime() < deadlineNs) {
-      Thread.sleep(IDLE_MS);
+      Thread.sleep(IDLE_MS); // only /proc tells that files are closed
     }
     var figures =
         new Figures()
+            .put("open files more, all brokers", ProcStat.openFiles(pids) - files)
             .put("idle CPU % each without them", idleBefore)
             .put("idle CPU % each", idlePerCent(pids));
     long[] after = LiveHeap.bytes(pids);
@@ -153,22 +154,27 @@ final class ManyPartitions {
   private void failover(String topic, Figures figures) throws Exception {
     Map<Integer, List<Integer>> led = clients.ledPartitions(topic);
     int victim = led.keySet().iterator().next();
-    List<String> others =
-        led.keySet().stream().filter(node -> node != victim).map(cluster::address).toList();
+    List<Integer> others = led.keySet().stream().filter(node -> node != victim).toList();
+    // The probe speaks no TLS.
+    boolean probed = !cluster.hasTls();
     try (var producer = clients.producer(PATIENT);
-        var probe = new LeaderProbe(others, topic)) {
+        var probe =
+            new LeaderProbe(
+                probed ? others.stream().map(cluster::address).toList() : List.of(), topic)) {
       // So that it has its connections and knows the leaders.
       for (List<Integer> each : led.values()) {
         writeToEach(producer, topic, each.subList(0, 1));
       }
-      List<Integer> kept =
-          led.get(led.keySet().stream().filter(node -> node != victim).findAny().orElseThrow());
-      probe.await(kept);
+      if (probed) {
+        probe.await(led.get(others.getFirst())); // loads its classes before the time counts
+      }
       // The others begin while the process is still ending.
       long killedNs = System.nanoTime();
       cluster.kill(victim);
-      probe.await(led.get(victim));
-      figures.put("led again after a death ms", (System.nanoTime() - killedNs) / 1e6);
+      if (probed) {
+        probe.await(led.get(victim));
+        figures.put("led again after a death ms", (System.nanoTime() - killedNs) / 1e6);
+      }
       writeToEach(producer, topic, led.get(victim));
       figures.put("written to after a death ms", (System.nanoTime() - killedNs) / 1e6);
     } finally {

@@ -93,18 +93,8 @@ public final class ReplicaHost {
 
   private ReplicaWork work() {
     if (work.isEmpty()) {
-      work =
-          Optional.of(
-              new ReplicaWork(
-                  new ArrayDeque<>(2),
-                  new ReplicaEffects(this, context, loopReplicas, durableEnd, leaderState),
-                  new PendingClientRequests(
-                      partition,
-                      loopReplicas.waitingBytes(),
-                      loopReplicas.metrics().commits(),
-                      context.clock()),
-                  new PendingMarkers(),
-                  new StuckLeader(this, loopReplicas)));
+      var effects = new ReplicaEffects(this, context, loopReplicas, durableEnd, leaderState);
+      work = Optional.of(ReplicaWork.of(this, loopReplicas, effects));
     }
     return work.get();
   }
@@ -166,7 +156,7 @@ public final class ReplicaHost {
   }
 
   PartitionAppends appends() {
-    return new PartitionAppends(this, loopReplicas);
+    return work().appends();
   }
 
   TransactionalAppends transactions() {

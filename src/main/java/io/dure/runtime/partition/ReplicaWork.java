@@ -5,8 +5,8 @@ import java.util.ArrayDeque;
 
 /**
  * What one replica needs only while something happens to it. Its {@link ReplicaHost} drops this
- * when it {@link #isDone}, and makes it anew when it is next needed, so nobody else may keep a
- * part. Accessed only from the partition's event loop.
+ * when it {@link #isDone}, and makes it anew when it is next needed, so nobody else may keep one of
+ * the queues. Accessed only from the partition's event loop.
  *
  * @param events wait for the replica's core
  * @param markers are in the log and not committed yet
@@ -15,8 +15,23 @@ record ReplicaWork(
     ArrayDeque<ReplicaEvent> events,
     ReplicaEffects effects,
     PendingClientRequests clients,
+    PartitionAppends appends,
     PendingMarkers markers,
     StuckLeader stuckLeader) {
+  static ReplicaWork of(ReplicaHost host, LoopReplicas loopReplicas, ReplicaEffects effects) {
+    return new ReplicaWork(
+        new ArrayDeque<>(2),
+        effects,
+        new PendingClientRequests(
+            host.partition(),
+            loopReplicas.waitingBytes(),
+            loopReplicas.metrics().commits(),
+            loopReplicas.context().clock()),
+        new PartitionAppends(host, loopReplicas),
+        new PendingMarkers(),
+        new StuckLeader(host, loopReplicas));
+  }
+
   /** Whether new parts would do the same as these. */
   boolean isDone() {
     return events.isEmpty() && clients.isEmpty() && markers.isEmpty() && !stuckLeader.isCounting();

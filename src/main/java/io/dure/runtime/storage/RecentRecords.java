@@ -85,10 +85,6 @@ public final class RecentRecords {
     merged.ifPresent(kept -> loopBudget.take(kept.sizeBytes()));
   }
 
-  public boolean isEmpty() {
-    return size == 0;
-  }
-
   /**
    * Whole batches that begin exactly at {@code from} and end at or before {@code upTo}: at least
    * one, and otherwise not more than {@code maxBytes}. Empty if they are not in memory.

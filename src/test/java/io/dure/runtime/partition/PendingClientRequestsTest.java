@@ -80,6 +80,19 @@ class PendingClientRequestsTest {
   }
 
   @Test
+  void theQueuesAreNotEmptyWhileAnAppendWaitsOrAnElectionIsOn() {
+    waitUntilCommitted(5);
+    assertThat(clients.isEmpty()).isFalse();
+    clients.committed(5, 5);
+    assertThat(clients.isEmpty()).isTrue();
+
+    deposed();
+    assertThat(clients.isEmpty()).isFalse();
+    clients.endLeaderChange();
+    assertThat(clients.isEmpty()).isTrue();
+  }
+
+  @Test
   void theyAreRefusedAsSoonAsAnotherLeads() {
     waitUntilCommitted(5);
     deposed();

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
  */
 class RestingMemoryTest {
   private static final int PARTITIONS = 12;
-  private static final int MOST_OF_A_FOLLOWER = 43;
-  private static final int MOST_OF_A_LEADER = 50;
+  private static final int MOST_OF_A_FOLLOWER = 40;
+  private static final int MOST_OF_A_LEADER = 48;
 
   private final SimCluster cluster = new SimCluster(7, 3, 1);
   private final SimClient client = new SimClient(cluster);

@@ -1,0 +1,67 @@
+package io.dure.runtime.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.runtime.partition.FenceHandler.FenceRequest;
+import io.dure.runtime.peer.PeerMessage;
+import io.dure.sim.SimClient;
+import io.dure.sim.SimCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An idle replica drops its queues, but not while somebody waits for them. */
+class ReplicaWorkTest {
+  private static final long IDLE_MS = 20_000;
+
+  private final SimCluster cluster = new SimCluster(7, 3, 1).startAll();
+  private final SimClient client = new SimClient(cluster);
+  private PartitionId partition;
+  private NodeId leader;
+  private ReplicaHost host;
+
+  @BeforeEach
+  void commitOneRecord() {
+    client.awaitServing();
+    partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+    client.produceUntilCommitted(partition, "first");
+    leader = client.awaitLeader(partition);
+    host = cluster.node(leader).shards().getFirst().host(partition).orElseThrow();
+  }
+
+  @Test
+  void aReaderThatWaitsAtAnIdleReplicaIsWokenByTheNextRecord() {
+    var woken = new AtomicBoolean();
+    host.clients()
+        .commitWatchers()
+        .add(new CommitWatchers.Entry(1, false, Runnable::run, () -> woken.set(true)));
+    cluster.runForMs(IDLE_MS);
+    assertThat(woken).isFalse();
+
+    client.produceUntilCommitted(partition, "second");
+
+    assertThat(woken).isTrue();
+  }
+
+  @Test
+  void aFenceIsAnsweredHoweverLongTheDiskTakesForTheEpoch() {
+    NodeId asking =
+        cluster.voters().stream().filter(id -> !id.equals(leader)).findAny().orElseThrow();
+    int controllerEpoch = 77;
+    List<PeerMessage> answers = new ArrayList<>();
+    cluster.lose(message ->
+        message instanceof PeerMessage.Fenced fenced
+            && fenced.controllerEpoch() == controllerEpoch
+            && answers.add(message));
+
+    host.onFence(new FenceRequest(asking, controllerEpoch), host.replica().epoch() + 1);
+    host.onTick(cluster.scheduler().nowMs() + IDLE_MS);
+    cluster.runForMs(100);
+
+    assertThat(answers).hasSize(1);
+  }
+}
