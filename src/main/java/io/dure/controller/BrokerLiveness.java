@@ -40,7 +40,7 @@ final class BrokerLiveness {
     Long beforeMs = heardMs.put(node, context.nowMs());
     if (broker.get().live()) {
       if (beforeMs != null) {
-        patienceWith(node).outlasted(context.nowMs() - beforeMs, context.nowMs());
+        patienceWith(node).outlasted(context.nowMs() - beforeMs - pauseMs(), context.nowMs());
       }
       return Optional.empty();
     }
@@ -93,16 +93,22 @@ final class BrokerLiveness {
     return fence(silent);
   }
 
-  /**
-   * If this process was paused, messages that the brokers sent meanwhile may still be unread. So a
-   * pause of half the timeout or more does not count as their silence.
-   */
   private void forgivePause() {
-    long pauseMs = context.nowMs() - tickMs;
+    long pauseMs = pauseMs();
     tickMs = context.nowMs();
-    if (pauseMs >= context.settings().brokerSilenceMs() / 2) {
+    if (pauseMs > 0) {
       heardMs.replaceAll((_, atMs) -> Math.min(tickMs, atMs + pauseMs));
     }
+  }
+
+  /**
+   * How long this process was paused since the last tick; 0 if for less than half the timeout.
+   * Messages that the brokers sent meanwhile are read late, so the pause does not count as their
+   * silence: it neither fences them nor makes their timeouts longer.
+   */
+  private long pauseMs() {
+    long sinceTickMs = context.nowMs() - tickMs;
+    return sinceTickMs >= context.settings().brokerSilenceMs() / 2 ? sinceTickMs : 0;
   }
 
   private boolean isSilent(NodeId node) {

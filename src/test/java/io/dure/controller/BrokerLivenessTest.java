@@ -114,6 +114,18 @@ class BrokerLivenessTest {
   }
 
   @Test
+  void pauseOfTheControllerDoesNotMakeItWaitLongerForABroker() {
+    cluster.pass(200, 2, 3);
+    cluster.nowMs += 900;
+    cluster.heard(2); // an event loop reads its sockets before it runs its timers
+    cluster.step(new ControllerEvent.Tick(cluster.nowMs));
+
+    cluster.pass(900, 3);
+
+    assertThat(cluster.image.isLive(node(2))).isFalse();
+  }
+
+  @Test
   void newProcessOfAGoneBrokerBeginsANewLife() {
     Incarnation former = cluster.incarnation(2);
     cluster.gone(2);
