@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.log.format.TxnMarker;
 import io.dure.runtime.partition.FenceHandler.FenceRequest;
+import io.dure.runtime.partition.Partitions.AppendOutcome;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -45,6 +47,25 @@ class ReplicaWorkTest {
     client.produceUntilCommitted(partition, "second");
 
     assertThat(woken).isTrue();
+  }
+
+  /** Its coordinator has to hear of it if it is committed after all. */
+  @Test
+  void aMarkerIsKeptAfterItsRequestHasTimedOut() {
+    cluster.lose(message ->
+        message instanceof PeerMessage.Replication replication
+            && replication.partition().equals(partition));
+    var marker = new TxnMarker(5, (short) 0, 0, true, (short) 1);
+    long nowMs = cluster.scheduler().nowMs();
+    List<AppendOutcome> answers = new ArrayList<>();
+    host.transactions().appendMarker(marker, -1, nowMs + 100, Runnable::run, answers::add);
+
+    host.onTick(nowMs + IDLE_MS);
+
+    assertThat(answers).singleElement().isInstanceOf(AppendOutcome.Refused.class);
+    List<TxnMarker> committed = new ArrayList<>();
+    host.pendingMarkers().committed(host.log().endOffset(), (each, _) -> committed.add(each));
+    assertThat(committed).containsExactly(marker);
   }
 
   @Test
