@@ -1,9 +1,7 @@
 package io.dure.log;
 
-import io.dure.base.Check;
 import io.dure.base.Disk;
 import io.dure.log.compaction.Compaction;
-import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
@@ -59,6 +57,10 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   // These have no state. They are made when needed, as a broker may have thousands of idle logs.
+
+  private LogAppender appends() {
+    return new LogAppender(body, points);
+  }
 
   private LogReader reads() {
     return new LogReader(body);
@@ -226,96 +228,15 @@ public final class PartitionLog implements AutoCloseable {
    * @param wallMs milliseconds since 1970, for records that carry the time of their append
    */
   public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs) {
-    LogSettings settings = body.settings();
     if (wallMs >= nextExpiryMs) {
       expireProducers(wallMs);
     }
-    long from = body.history().end();
-    long end = from;
-    int at = batches.position();
-    while (at < batches.limit()) {
-      int size = (int) BatchFormat.sizeBytes(batches, at);
-      BatchFormat.stamp(batches, at, end, epoch);
-      if (settings.appendTime()) {
-        BatchFormat.stampAppendTime(batches, at, wallMs);
-      }
-      end = BatchFormat.endOffset(batches, at);
-      at += size;
-    }
-    Check.that(end > from, "append of nothing");
-    var span =
-        new BatchSpan(
-            batches.slice().asReadOnlyBuffer(),
-            from,
-            end,
-            List.of(new EpochHistory.Entry(epoch, from)));
-    append(span);
-    return new AppendInfo(span, settings.appendTime() ? wallMs : -1);
+    return appends().appendAsLeader(batches, epoch, wallMs);
   }
 
   /** Appends a leader's batches unchanged. They must begin where this log ends. */
   public void append(BatchSpan span) {
-    Check.that(
-        span.from() == body.history().end(),
-        "append at %d to a log that ends at %d",
-        span.from(),
-        body.history().end());
-    ByteBuffer bytes = span.bytes();
-    Segment active = segmentFor(span);
-    int position = active.sizeBytes();
-    active.append(bytes, body.settings());
-    body.history(extended(body.history(), span));
-    int at = bytes.position();
-    while (at < bytes.limit()) {
-      body.producers().apply(bytes, at).ifPresent(body::addAborted);
-      at += (int) BatchFormat.sizeBytes(bytes, at);
-    }
-    body.addRecent(span, active, position);
-    points.appended(bytes.remaining());
-  }
-
-  private static EpochHistory extended(EpochHistory history, BatchSpan span) {
-    EpochHistory longer = history;
-    List<EpochHistory.Entry> epochs = span.epochs();
-    for (int i = 0; i < epochs.size(); i++) {
-      long end = i + 1 < epochs.size() ? epochs.get(i + 1).start() : span.end();
-      longer = longer.append(epochs.get(i).epoch(), end);
-    }
-    return longer;
-  }
-
-  private Segment segmentFor(BatchSpan span) {
-    Segment active = body.active();
-    LogSettings settings = body.settings();
-    if (active.sizeBytes() > 0) {
-      long timestampMs = BatchFormat.maxTimestamp(span.bytes(), span.bytes().position());
-      boolean full = (long) active.sizeBytes() + span.sizeBytes() > settings.segmentBytes();
-      if (full
-          || retention().isOld(active, timestampMs)
-          || active.indexIsFull(settings)
-          || span.end() - active.base() > Integer.MAX_VALUE) {
-        return roll();
-      }
-    }
-    return active;
-  }
-
-  /**
-   * Starts a new segment. Every step that can fail for lack of space or file descriptors comes
-   * before the log changes.
-   */
-  private Segment roll() {
-    Segment full = body.active();
-    full.finish(body.settings());
-    full.unloadIndexes();
-    var next = Segment.empty(body.disk, body.folder, body.history().end());
-    next.file();
-    if (body.settings().preallocate()) {
-      next.preallocate(body.settings());
-    }
-    points.rolling(next.base(), full.openIndexFiles());
-    body.segments.add(next);
-    return next;
+    appends().append(span);
   }
 
   // ---- flush ----
@@ -462,7 +383,7 @@ public final class PartitionLog implements AutoCloseable {
   public long keptFrom(long committed, long wallMs) {
     long kept = retention().keptFrom(committed, wallMs);
     if (kept == body.history().end() && body.active().sizeBytes() > 0) {
-      roll();
+      appends().roll();
     }
     return kept;
   }
@@ -473,7 +394,7 @@ public final class PartitionLog implements AutoCloseable {
   public boolean rollIfOld(long wallMs) {
     boolean old = body.active().sizeBytes() > 0 && retention().isOld(body.active(), wallMs);
     if (old) {
-      roll();
+      appends().roll();
     }
     return old;
   }
@@ -482,7 +403,7 @@ public final class PartitionLog implements AutoCloseable {
   public boolean rollIfActive(long offset) {
     boolean active = body.active().sizeBytes() > 0 && body.active().base() <= offset;
     if (active) {
-      roll();
+      appends().roll();
     }
     return active;
   }

@@ -6,10 +6,8 @@ import io.dure.base.DiskFile;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * One segment: a file of batches with its indexes. Only the last segment of a log grows. The file
@@ -24,7 +22,6 @@ public final class Segment {
 
   private static final int NAME_DIGITS = 20;
   private static final String LOG = ".log";
-  private static final String ABORTED = ".txnindex";
 
   private static final ByteBuffer ZEROS =
       ByteBuffer.allocateDirect(LogSettings.LARGEST_CHUNK_BYTES).asReadOnlyBuffer();
@@ -39,7 +36,7 @@ public final class Segment {
   private long allocatedBytes;
   private int chunkBytes = LogSettings.LEAST_CHUNK_BYTES;
   private Optional<Indexes> indexes = Optional.empty();
-  private IndexTrust trust;
+  private IndexFiles.Trust trust;
   private boolean indexesFromFile;
   private int lastIndexedAt;
   private long firstTimestamp = -1;
@@ -48,26 +45,7 @@ public final class Segment {
   private Optional<AbortedIndex> aborted = Optional.empty();
   private final ReadCheck readCheck;
 
-  /** Both indexes of a segment, loaded. */
-  private record Indexes(OffsetIndex offsets, TimeIndex times) {}
-
-  /**
-   * How far the index files can be trusted when they are loaded.
-   *
-   * @param exact whether exactly this many entries of a file are valid; otherwise all of them are
-   */
-  private record IndexTrust(boolean exact, int offsetEntries, int timeEntries) {
-    static final IndexTrust ALL = new IndexTrust(false, 0, 0);
-    static final IndexTrust EMPTY = new IndexTrust(true, 0, 0);
-
-    static IndexTrust exactly(int offsetEntries, int timeEntries) {
-      return offsetEntries == 0 && timeEntries == 0
-          ? EMPTY
-          : new IndexTrust(true, offsetEntries, timeEntries);
-    }
-  }
-
-  private Segment(Disk disk, String folder, long base, int sizeBytes, IndexTrust trust) {
+  private Segment(Disk disk, String folder, long base, int sizeBytes, IndexFiles.Trust trust) {
     this.disk = disk;
     this.folder = folder;
     this.base = base;
@@ -79,7 +57,8 @@ public final class Segment {
 
   /** A closed segment, as a recovery point lists it. */
   public static Segment closed(Disk disk, String folder, RecoveryPoint.Extent extent) {
-    var segment = new Segment(disk, folder, extent.base(), extent.sizeBytes(), IndexTrust.ALL);
+    var segment =
+        new Segment(disk, folder, extent.base(), extent.sizeBytes(), IndexFiles.Trust.ALL);
     segment.abortedSum = extent.aborted();
     segment.version = extent.version();
     return segment;
@@ -93,7 +72,7 @@ public final class Segment {
             folder,
             recoveryPoint.last().base(),
             recoveryPoint.last().sizeBytes(),
-            IndexTrust.exactly(recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
+            IndexFiles.Trust.exactly(recoveryPoint.indexEntries(), recoveryPoint.timeEntries()));
     segment.firstTimestamp = recoveryPoint.firstTimestamp();
     segment.largest = recoveryPoint.largest();
     segment.lastIndexedAt = segment.sizeBytes;
@@ -106,10 +85,10 @@ public final class Segment {
    * An empty segment for a compaction to write. Its file has another name until {@link #takeOver}.
    */
   public static Segment compacted(Disk disk, String folder, long base, int version) {
-    var segment = new Segment(disk, folder, base, 0, IndexTrust.EMPTY);
+    var segment = new Segment(disk, folder, base, 0, IndexFiles.Trust.EMPTY);
     segment.version = version;
     // The index files on disk belong to the segment that this one will replace.
-    segment.indexes = Optional.of(new Indexes(new OffsetIndex(base), new TimeIndex(base)));
+    segment.indexes = Optional.of(Indexes.empty(base));
     segment.aborted = Optional.of(AbortedIndex.of(List.of()));
     return segment;
   }
@@ -123,15 +102,13 @@ public final class Segment {
 
   /** Deletes the old indexes first, so that they are never taken for those of the new segment. */
   public static void finishTakeOver(Disk disk, String path, String from) {
-    for (String ending : List.of(".index", ".timeindex", ABORTED)) {
-      disk.delete(path.substring(0, path.length() - 4) + ending);
-    }
+    new IndexFiles(disk, path.substring(0, path.length() - LOG.length())).delete();
     disk.flushFolder(path.substring(0, path.lastIndexOf('/')));
     disk.rename(from, path);
   }
 
   public static Segment empty(Disk disk, String folder, long base) {
-    return new Segment(disk, folder, base, 0, IndexTrust.EMPTY);
+    return new Segment(disk, folder, base, 0, IndexFiles.Trust.EMPTY);
   }
 
   public static String name(long base) {
@@ -299,27 +276,10 @@ public final class Segment {
     if (aborted.isEmpty() && abortedSum.count() == 0) {
       // Ignore what an earlier process may have left in the file.
       aborted = Optional.of(AbortedIndex.of(List.of()));
-    } else if (aborted.isEmpty() && disk.exists(path(ABORTED))) {
-      aborted =
-          loaded(ABORTED, from -> AbortedIndex.load(from, abortedSum)).flatMap(found -> found);
+    } else if (aborted.isEmpty()) {
+      aborted = indexFiles().loadAborted(abortedSum);
     }
     return aborted;
-  }
-
-  /**
-   * Loads an index file. If the device cannot read it, the file is deleted, as its content can be
-   * rebuilt, and the result is empty.
-   */
-  private <T> Optional<T> loaded(String ending, Function<DiskFile, T> loader) {
-    try (DiskFile from = disk.open(path(ending))) {
-      return Optional.of(loader.apply(from));
-    } catch (DiskException e) {
-      if (e.unreadable().isEmpty()) {
-        throw e;
-      }
-      disk.delete(path(ending));
-      return Optional.empty();
-    }
   }
 
   public void aborted(AbortedIndex found) {
@@ -358,25 +318,9 @@ public final class Segment {
     allocatedBytes = sizeBytes;
   }
 
-  /**
-   * The largest timestamp of the batches that end at or before {@code endOffset}. Reads all headers
-   * after the last time index entry.
-   */
   private TimedOffset largestBelow(long endOffset, LogSettings settings) {
-    return IndexVerification.reading(List.of(this), () -> findLargestBelow(endOffset, settings));
-  }
-
-  private TimedOffset findLargestBelow(long endOffset, LogSettings settings) {
-    Indexes both = indexes(settings);
-    TimedOffset best = both.times().lastBelow(endOffset);
-    int start = best.timestampMs() < 0 ? 0 : both.offsets().positionBefore(best.offset());
-    var cursor = new BatchCursor(file(), start, sizeBytes);
-    while (cursor.next() && cursor.endOffset() <= endOffset) {
-      if (cursor.maxTimestamp() > best.timestampMs()) {
-        best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
-      }
-    }
-    return best;
+    return IndexVerification.reading(
+        List.of(this), () -> indexes(settings).largestBelow(endOffset, file(), sizeBytes));
   }
 
   /**
@@ -429,22 +373,9 @@ public final class Segment {
   }
 
   private Indexes loadIndexes(LogSettings settings) {
-    var offsets = new OffsetIndex(base);
-    var times = new TimeIndex(base);
-    int most = trust.exact() ? trust.offsetEntries() : Integer.MAX_VALUE;
-    int mostTimes = trust.exact() ? trust.timeEntries() : Integer.MAX_VALUE;
-    int least = trust.exact() ? most : sizeBytes > settings.indexIntervalBytes() ? 1 : 0;
-    int leastTimes = trust.exact() ? mostTimes : 0;
-    if (trust.exact()) {
-      dropBeyond(most, OffsetIndex.ENTRY_BYTES, ".index");
-      dropBeyond(mostTimes, TimeIndex.ENTRY_BYTES, ".timeindex");
-    }
-    boolean loaded =
-        load(least, offsets.count(), f -> offsets.load(f, least, most, sizeBytes), ".index")
-            && load(
-                leastTimes, times.count(), f -> times.load(f, leastTimes, mostTimes), ".timeindex");
-    indexesFromFile = loaded;
-    return loaded ? new Indexes(offsets, times) : rebuildIndexes(settings);
+    Optional<Indexes> loaded = indexFiles().load(base, sizeBytes, trust, settings);
+    indexesFromFile = loaded.isPresent();
+    return loaded.orElseGet(() -> Indexes.rebuilt(base, file(), sizeBytes, settings));
   }
 
   /**
@@ -455,72 +386,15 @@ public final class Segment {
     boolean doubtful = indexes.isPresent() && indexesFromFile;
     if (doubtful) {
       indexes = Optional.empty();
-      trust = IndexTrust.exactly(Integer.MAX_VALUE, Integer.MAX_VALUE);
+      trust = IndexFiles.Trust.exactly(Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
     return doubtful;
   }
 
-  private boolean load(int least, int have, Function<DiskFile, Boolean> loader, String ending) {
-    return disk.exists(path(ending)) ? loaded(ending, loader).orElse(false) : least <= have;
-  }
-
-  /**
-   * Deletes the index entries past the recovery point. They describe batches that may be gone, and
-   * must not reappear under a later recovery point.
-   */
-  private void dropBeyond(int entries, int entryBytes, String ending) {
-    if (disk.exists(path(ending))) {
-      try (DiskFile index = disk.open(path(ending))) {
-        if (index.size() > (long) entries * entryBytes) {
-          index.resize((long) entries * entryBytes);
-          index.flush();
-        }
-      }
-    }
-  }
-
-  /** Rebuilds the indexes from the batches' headers. */
-  private Indexes rebuildIndexes(LogSettings settings) {
-    var offsets = new OffsetIndex(base);
-    var times = new TimeIndex(base);
-    TimedOffset best = NO_TIME;
-    long indexedAt = 0;
-    var cursor = new BatchCursor(file(), 0, sizeBytes);
-    while (cursor.next()) {
-      if (cursor.maxTimestamp() > best.timestampMs()) {
-        best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
-      }
-      if (cursor.position() - indexedAt > settings.indexIntervalBytes()) {
-        offsets.add(cursor.endOffset() - 1, (int) cursor.position());
-        times.add(best);
-        indexedAt = cursor.position();
-      }
-    }
-    return new Indexes(offsets, times);
-  }
-
   /** Brings the index files up to date, unflushed. */
   public void writeIndexes() {
-    indexes
-        .filter(both -> both.offsets().isStale() || both.times().isStale())
-        .ifPresent(both -> {
-          try (DiskFile to = disk.open(path(".index"))) {
-            both.offsets().write(to);
-          }
-          try (DiskFile to = disk.open(path(".timeindex"))) {
-            both.times().write(to);
-          }
-        });
-    writeAborted();
-  }
-
-  private void writeAborted() {
-    boolean stale = aborted.isPresent() && aborted.get().isStale();
-    if (stale && (mayHaveAborted() || disk.exists(path(ABORTED)))) {
-      try (DiskFile to = disk.open(path(ABORTED))) {
-        aborted.get().write(to);
-      }
-    }
+    indexes.ifPresent(both -> indexFiles().write(both));
+    aborted.ifPresent(index -> indexFiles().write(index));
   }
 
   /**
@@ -537,27 +411,17 @@ public final class Segment {
 
   /** Opens the files that must be flushed for the indexes to be durable. */
   public List<DiskFile> openIndexFiles() {
-    List<DiskFile> files = new ArrayList<>(3);
-    for (String ending : List.of(".index", ".timeindex", ABORTED)) {
-      if (disk.exists(path(ending))) {
-        files.add(disk.open(path(ending)));
-      }
-    }
-    return files;
+    return indexFiles().open();
   }
 
   /** Frees the memory of the indexes; they are loaded again when needed. */
   public void unloadIndexes() {
-    indexes.ifPresent(both -> {
-      writeIndexes();
-      trust = IndexTrust.exactly(both.offsets().count(), both.times().count());
-    });
+    writeIndexes();
+    indexes.ifPresent(
+        both -> trust = IndexFiles.Trust.exactly(both.offsets().count(), both.times().count()));
+    aborted.ifPresent(index -> abortedSum = index.sum());
     indexes = Optional.empty();
-    if (aborted.isPresent()) {
-      writeAborted();
-      abortedSum = aborted.get().sum();
-      aborted = Optional.empty();
-    }
+    aborted = Optional.empty();
   }
 
   public boolean hasLoadedIndexes() {
@@ -567,9 +431,7 @@ public final class Segment {
   /** Deletes the files. An open one stays readable until it is closed. */
   public void delete() {
     disk.delete(path(LOG));
-    disk.delete(path(".index"));
-    disk.delete(path(".timeindex"));
-    disk.delete(path(ABORTED));
+    indexFiles().delete();
   }
 
   /** Hands over the open file, if there is one; the caller has to close it. */
@@ -577,6 +439,11 @@ public final class Segment {
     Optional<DiskFile> open = file;
     file = Optional.empty();
     return open;
+  }
+
+  /** Made when needed, as a broker may have thousands of idle segments. */
+  private IndexFiles indexFiles() {
+    return new IndexFiles(disk, path(""));
   }
 
   private String path(String ending) {

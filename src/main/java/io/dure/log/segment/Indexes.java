@@ -1,0 +1,46 @@
+package io.dure.log.segment;
+
+import io.dure.base.DiskFile;
+import io.dure.log.settings.LogSettings;
+
+/** The offset index and the time index of one segment, in memory. */
+record Indexes(OffsetIndex offsets, TimeIndex times) {
+  static Indexes empty(long base) {
+    return new Indexes(new OffsetIndex(base), new TimeIndex(base));
+  }
+
+  /** Builds the indexes from the headers of the batches in the first {@code sizeBytes}. */
+  static Indexes rebuilt(long base, DiskFile batches, int sizeBytes, LogSettings settings) {
+    Indexes both = empty(base);
+    TimedOffset best = Segment.NO_TIME;
+    long indexedAt = 0;
+    var cursor = new BatchCursor(batches, 0, sizeBytes);
+    while (cursor.next()) {
+      if (cursor.maxTimestamp() > best.timestampMs()) {
+        best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
+      }
+      if (cursor.position() - indexedAt > settings.indexIntervalBytes()) {
+        both.offsets.add(cursor.endOffset() - 1, (int) cursor.position());
+        both.times.add(best);
+        indexedAt = cursor.position();
+      }
+    }
+    return both;
+  }
+
+  /**
+   * The largest timestamp of the batches that end at or before {@code endOffset}. Reads all headers
+   * after the last time index entry.
+   */
+  TimedOffset largestBelow(long endOffset, DiskFile batches, int sizeBytes) {
+    TimedOffset best = times.lastBelow(endOffset);
+    int start = best.timestampMs() < 0 ? 0 : offsets.positionBefore(best.offset());
+    var cursor = new BatchCursor(batches, start, sizeBytes);
+    while (cursor.next() && cursor.endOffset() <= endOffset) {
+      if (cursor.maxTimestamp() > best.timestampMs()) {
+        best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
+      }
+    }
+    return best;
+  }
+}
