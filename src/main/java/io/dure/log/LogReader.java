@@ -190,6 +190,12 @@ final class LogReader {
     }
     int position = body.reading(() -> locate(segment, offset, body.endOf(index)));
     long boundary = firstOffsetAt(segment, position);
+    if (boundary != offset) {
+      // Throws if the batch is damaged: a changed header may claim offsets that it never had.
+      new BatchReader(
+              segment.file(), position, segment.sizeBytes(), BatchCheck.ANY_OFFSET, body.history())
+          .next();
+    }
     Check.that(boundary == offset, "cut to %d within the batch at %d", offset, boundary);
     return position;
   }
