@@ -522,7 +522,7 @@ public final class Journal {
   }
 
   private void beginAnew() {
-    if (disk.list("").stream().anyMatch(folder -> UnflushedMark.exists(disk, folder))) {
+    if (UnflushedMark.folders(disk).findAny().isPresent()) {
       return;
     }
     lock.lock();

@@ -47,7 +47,7 @@ final class JournalRecovery {
     try {
       readAll(disk, fileBytes);
       last = files.isEmpty() ? 0 : files.getLast().number();
-      whole = last == 0 || findMissing(files.getLast()).isEmpty();
+      whole = last == 0 ? !isMissed(disk) : findMissing(files.getLast()).isEmpty();
     } catch (DiskException e) {
       files.forEach(JournalFile::close);
       files.clear();
@@ -58,6 +58,24 @@ final class JournalRecovery {
     }
     this.newest = last;
     this.damaged = !whole;
+  }
+
+  /**
+   * Whether a log relies on a journal that has no file. No new journal may begin then: its files
+   * would get the numbers of the lost ones, and a later process would take it for the whole one.
+   */
+  private static boolean isMissed(Disk disk) {
+    Optional<String> relying =
+        UnflushedMark.folders(disk)
+            .filter(folder ->
+                UnflushedMark.read(disk, folder).filter(it -> it.journal().isPresent()).isPresent())
+            .findFirst();
+    relying.ifPresent(folder ->
+        LOG.error(
+            "the journal is missing, but {} relies on it: if the machine has lost its memory, such"
+                + " replicas count for nothing until they are copied again",
+            folder));
+    return relying.isPresent();
   }
 
   private void readAll(Disk disk, long fileBytes) {

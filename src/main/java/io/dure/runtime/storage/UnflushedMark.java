@@ -8,6 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
@@ -26,6 +28,13 @@ public record UnflushedMark(String memory, OptionalLong journal) {
   private static final List<String> NAMES = List.of("unflushed", "unflushed.copy");
   private static final String JOURNAL = "\njournal ";
   private static final int MOST_BYTES = 256;
+  private static final Pattern PARTITION_FOLDER = Pattern.compile(".+-[0-9]+");
+
+  /** The folders of partitions that have a mark. */
+  static Stream<String> folders(Disk disk) {
+    return disk.list("").stream()
+        .filter(name -> PARTITION_FOLDER.matcher(name).matches() && exists(disk, name));
+  }
 
   public static boolean exists(Disk disk, String folder) {
     return NAMES.stream().anyMatch(name -> disk.exists(folder + "/" + name));

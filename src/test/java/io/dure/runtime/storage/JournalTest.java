@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -161,6 +162,34 @@ class JournalTest {
         disk.crashProcess();
       }
     }
+  }
+
+  /** A process may end before it has opened the logs, so the next one has to notice it too. */
+  @Test
+  void theLossOfTheOnlyFileIsNoticedByEveryStartUntilNoLogReliesOnIt() {
+    var disk = new SimDisk(new SimRng(1));
+    var life = new Life(disk);
+    disk.makeFolder("t-0");
+    new UnflushedMark(disk.cacheId(), OptionalLong.of(life.marks[0])).write(disk, "t-0");
+    life.add(0, 0, 700);
+    flushes.runAll();
+    disk.delete("journal.0");
+    disk.flushFolder("");
+    disk.crash();
+
+    for (int start = 0; start < 3; start++) {
+      Journal after = Journal.open(disk, flushes, SMALL);
+      assertThat(after.recovered(log(0), life.marks[0])).as("start %d", start).isEmpty();
+      after.rest();
+      flushes.runAll();
+      after.close();
+    }
+
+    Journal last = Journal.open(disk, flushes, SMALL);
+    UnflushedMark.delete(disk, "t-0");
+    last.rest();
+    flushes.runAll();
+    assertThat(last.isOpen()).isTrue();
   }
 
   /** A bit that changed, or a file that is gone, is noticed if records are lost with it. */
