@@ -21,6 +21,12 @@ final class BrokerLifecycle {
   private static final long HEARTBEAT_MS = 200;
   private static final long REGISTER_MS = 200;
 
+  /**
+   * Other messages replace heartbeats, but not one in so many: a peer believes the last one that
+   * arrived, and that may be a late one which says that this disk is nearly full.
+   */
+  private static final int REPEAT_EVERY = 25;
+
   private final LoopContext context;
   private final MetadataHost metadata;
 
@@ -28,6 +34,7 @@ final class BrokerLifecycle {
   private final Map<NodeId, Boolean> connected = new HashMap<>();
 
   private int knownLeaderEpoch = -1;
+  private long periods;
   private boolean closed;
 
   BrokerLifecycle(LoopContext context, MetadataHost metadata) {
@@ -79,8 +86,9 @@ final class BrokerLifecycle {
     boolean unconfirmed = !isServing();
     context.diskSpace().refreshFreeSpace();
     boolean low = context.diskSpace().isLow();
+    boolean repeats = ++periods % REPEAT_EVERY == 0;
     connected.forEach((peer, toldLow) -> {
-      if (!context.sender().removeContacted(peer) || unconfirmed || toldLow != low) {
+      if (!context.sender().removeContacted(peer) || unconfirmed || repeats || toldLow != low) {
         sendHeartbeat(peer);
       }
     });
