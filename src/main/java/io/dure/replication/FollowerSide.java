@@ -66,9 +66,12 @@ final class FollowerSide {
   }
 
   Role onBegin(Role role, NodeId leader, EpochHistory startLog) {
+    boolean isCopying = role instanceof Role.Copying;
+    if (!isCopying) {
+      cutRecordsWithWrongEpoch(startLog);
+    }
     EpochHistory own = context.history();
     long startEnd = startLog.end();
-    boolean isCopying = role instanceof Role.Copying;
     boolean prefix = isCopying || isOfThisEpoch(own, startLog);
     if ((!prefix && !comparable(own, startLog)) || (!isCopying && hasLostRecords(startLog, own))) {
       retry.onSent(context.nowMs());
@@ -90,6 +93,26 @@ final class FollowerSide {
       context.send(leader, acked());
     }
     return new Role.Copying(leader, joinsAt);
+  }
+
+  /**
+   * No checksum covers the epoch of a batch, so damage can give the last batch of a log the epoch
+   * that is led now. It shows in that the leader began the epoch elsewhere. The batch may have been
+   * acknowledged, so the replica is incomplete until it has copied it again.
+   */
+  private void cutRecordsWithWrongEpoch(EpochHistory startLog) {
+    EpochHistory own = context.history();
+    if (own.lastEpoch() != context.epoch()) {
+      return;
+    }
+    long first = Math.max(own.start(), own.entries().getLast().start());
+    long begunAt = startLog.endOf(context.epoch() - 1).end();
+    boolean tooEarly = first < begunAt && first >= startLog.start();
+    boolean tooLate = first > begunAt && first > own.start();
+    if (tooEarly || tooLate) {
+      context.lostRecords();
+      context.cutTo(first);
+    }
   }
 
   /**

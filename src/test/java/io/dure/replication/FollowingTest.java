@@ -59,6 +59,38 @@ class FollowingTest {
         .contains(send(TWO, new ReplicaMessage.Began(3, 8)));
   }
 
+  /** One changed bit has made epoch 9 of epoch 1 in the last batch. */
+  @Test
+  void cutsRecordsThatClaimTheEpochWhereItsLeaderDidNotBeginIt() {
+    for (EpochHistory leaders :
+        List.of(log(1, 72), log(1, 72, 9, 80), log(1, 40), log(1, 40, 9, 80))) {
+      Replica replica = with(new ReplicaState(9, 1), log(1, 46, 9, 47));
+
+      assertThat(receive(replica, TWO, new ReplicaMessage.Begin(9, leaders)))
+          .containsSubsequence(persist(9, ReplicaState.INCOMPLETE), new ReplicaEffect.Truncate(46));
+      assertThat(replica.history()).isEqualTo(log(1, 46).truncateTo(leaders.endOf(1).end()));
+    }
+  }
+
+  @Test
+  void keepsRecordsOfTheEpochWhereEitherLogHasDeletedItsBeginning() {
+    EpochHistory whole = log(1, 46, 9, 60);
+    EpochHistory copiedLate = EpochHistory.emptyAt(50).append(9, 60);
+    List<EpochHistory> logs =
+        List.of(whole, whole.startAt(48), copiedLate, EpochHistory.emptyAt(60));
+
+    for (EpochHistory own : logs) {
+      for (EpochHistory leaders : logs) {
+        Replica replica = with(new ReplicaState(9, 9), own);
+
+        assertThat(receive(replica, TWO, new ReplicaMessage.Begin(9, leaders)))
+            .as("%s follows %s", own, leaders)
+            .doesNotHaveAnyElementsOfTypes(
+                ReplicaEffect.Truncate.class, ReplicaEffect.Persist.class);
+      }
+    }
+  }
+
   @Test
   void joinsWhenTheLeadersStartIsDurableAndThenAcknowledges() {
     Replica replica = fresh();

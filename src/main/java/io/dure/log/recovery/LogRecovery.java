@@ -332,7 +332,8 @@ public final class LogRecovery {
         chunk = read(file, segment.sizeBytes(), Math.min(Math.max(CHUNK_BYTES, size), room));
         at = 0;
       }
-      if (!BatchFormat.crcMatches(chunk, at, size)) {
+      if (!BatchFormat.crcMatches(chunk, at, size)
+          || isEpochContradicted(chunk, at, file, segment.sizeBytes() + size)) {
         break;
       }
       writeAgain(file, segment.sizeBytes(), chunk.slice(at, size));
@@ -375,6 +376,25 @@ public final class LogRecovery {
         && BatchFormat.baseOffset(chunk, at) == history.end()
         && BatchFormat.leaderEpoch(chunk, at) >= history.lastEpoch()
         && BatchFormat.leaderEpoch(chunk, at) <= mostEpoch;
+  }
+
+  /**
+   * Whether this batch begins an epoch, and the one after it has an earlier epoch that fits the log
+   * before both. No checksum covers the epoch, so either of the two may be the damaged one.
+   *
+   * @param nextAt the position of the next batch in the file
+   */
+  private boolean isEpochContradicted(ByteBuffer chunk, int at, DiskFile file, long nextAt) {
+    int epoch = BatchFormat.leaderEpoch(chunk, at);
+    if (epoch == history.lastEpoch()) {
+      return false;
+    }
+    ByteBuffer next = read(file, nextAt, BatchFormat.HEADER_BYTES);
+    return next.limit() == BatchFormat.HEADER_BYTES
+        && BatchFormat.baseOffset(next, 0) == BatchFormat.endOffset(chunk, at)
+        && BatchFormat.leaderEpoch(next, 0) >= history.lastEpoch()
+        && BatchFormat.leaderEpoch(next, 0) < epoch
+        && BatchFormat.flaw(next, 0, file.size() - nextAt).isEmpty(); // else it is a torn write
   }
 
   /**

@@ -1,7 +1,9 @@
 package io.dure.log.format;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.base.DiskException;
 import io.dure.log.AppendInfo;
 import io.dure.log.PartitionLog;
 import io.dure.log.producer.ProducerVerdict;
@@ -199,6 +201,49 @@ class DamagedLogTest {
 
     assertThat(log.endOffset()).isZero();
     assertThat(log.lacks()).isPresent();
+  }
+
+  @Test
+  void anEpochThatTheNextBatchContradictsIsDamage() {
+    written(LogSettings.DEFAULT, 4);
+    disk.crashProcess();
+    long second = BatchFormat.sizeBytes(LogFixture.batch(1, 600, 0), 0);
+    disk.flipBit(FIRST, second + 15, 3); // epoch 1 becomes 9
+
+    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 0, 1);
+
+    assertThat(log.history().position()).isEqualTo(new LogPosition(1, 1));
+    assertThat(log.lacks()).isPresent();
+  }
+
+  @Test
+  void aTornWriteContradictsNoEpoch() {
+    int valueBytes = 400;
+    while (BatchFormat.sizeBytes(LogFixture.batch(1, valueBytes, 1), 0) != 500) {
+      valueBytes++;
+    }
+    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log.appendAsLeader(LogFixture.batch(1, valueBytes, 1), 1, 0);
+    log.appendAsLeader(LogFixture.batch(1, 2_000, 2), 1, 0);
+    LogFixture.flush(log);
+    disk.crashProcess();
+    disk.overwrite(FIRST, 512, new byte[512]); // begins with the second batch's epoch
+
+    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+
+    assertThat(log.endOffset()).isEqualTo(1);
+    assertThat(log.lacks()).isEmpty();
+  }
+
+  @Test
+  void aCutThatMeetsAChangedCountOfRecordsReportsDamage() {
+    written(LogSettings.DEFAULT, 4).close();
+    PartitionLog log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    long second = BatchFormat.sizeBytes(LogFixture.batch(1, 600, 0), 0);
+    disk.flipBit(FIRST, second + 26, 1); // the batch of offset 1 claims offsets 1 to 3
+
+    assertThatThrownBy(() -> log.truncateTo(2))
+        .isInstanceOfSatisfying(DiskException.class, e -> assertThat(e.isCorrupt()).isTrue());
   }
 
   @Test
