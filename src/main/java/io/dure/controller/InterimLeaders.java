@@ -30,17 +30,19 @@ final class InterimLeaders {
   private static final int PARTITIONS_PER_MS = 20;
 
   private final ControllerContext context;
+  private final StuckLeaders stuckLeaders;
   private Map<PartitionId, NodeId> moves = new HashMap<>();
   private boolean needed;
   private long nextLookMs;
 
   /**
    * A partition with a live leader, and the brokers that could lead it: the current leader, then
-   * others in sync.
+   * others in sync that have not failed to lead it lately.
    */
   private record Led(String topic, PartitionImage partition, List<NodeId> able) {}
 
-  InterimLeaders(ControllerContext context) {
+  InterimLeaders(ControllerContext context, StuckLeaders stuckLeaders) {
+    this.stuckLeaders = stuckLeaders;
     this.context = context;
   }
 
@@ -98,6 +100,7 @@ final class InterimLeaders {
           partition.replicas().stream()
               .filter(node -> !node.equals(leader.get()))
               .filter(node -> context.canLead(node) && partition.inSync().contains(node))
+              .filter(node -> !stuckLeaders.couldNotLead(partition.id(), node))
               .forEach(able::add);
           all.add(new Led(topic.name(), partition, able));
         }

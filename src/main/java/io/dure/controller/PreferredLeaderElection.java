@@ -38,7 +38,7 @@ final class PreferredLeaderElection {
     this.context = context;
     this.partitionElections = partitionElections;
     this.stuckLeaders = stuckLeaders;
-    interim = new InterimLeaders(context);
+    interim = new InterimLeaders(context, stuckLeaders);
     lookedMs = context.nowMs();
   }
 

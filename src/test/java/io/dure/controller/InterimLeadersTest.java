@@ -62,6 +62,31 @@ class InterimLeadersTest {
         .allMatch(p -> p.leader().equals(List.of(p.preferredLeader()).stream().findFirst()));
   }
 
+  /** A replica that could not lead a partition is not asked again for 30 s, but may lead others. */
+  @Test
+  void aBrokerThatCouldNotLeadSomePartitionsGetsOthers() {
+    cluster.create("t", 12, 3);
+    replicas.run(200, 1, 2, 3);
+    for (PartitionImage partition : partitions()) {
+      if (partition.leader().filter(node(2)::equals).isPresent()) {
+        cluster.step(
+            new ControllerEvent.CannotLeadReported(node(2), partition.id(), partition.epoch()));
+      }
+    }
+    replicas.run(200, 1, 2, 3);
+    assertThat(leads(2)).containsExactly(0L);
+
+    List<PartitionImage> orphans =
+        partitions().stream().filter(p -> p.leader().filter(node(3)::equals).isPresent()).toList();
+    cluster.gone(3);
+    orphans.forEach(p -> cluster.answerFence(1, p.id(), p.epoch() + 1, p.epoch(), 11));
+    orphans.forEach(p -> cluster.answerFence(2, p.id(), p.epoch() + 1, p.epoch(), 10));
+    assertThat(leads(1, 2)).containsExactly(12L, 0L);
+
+    replicas.run(10_000, 1, 2);
+    assertThat(leads(1, 2)).containsExactly(6L, 6L);
+  }
+
   /** Under load one follower may be ahead of the other, so that only that one may lead. */
   @Test
   void whatTheElectionLeftUnevenIsEvenWithinSeconds() {
