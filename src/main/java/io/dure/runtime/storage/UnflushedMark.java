@@ -36,7 +36,7 @@ public record UnflushedMark(String memory, OptionalLong journal) {
         .filter(name -> PARTITION_FOLDER.matcher(name).matches() && exists(disk, name));
   }
 
-  public static boolean exists(Disk disk, String folder) {
+  private static boolean exists(Disk disk, String folder) {
     return NAMES.stream().anyMatch(name -> disk.exists(folder + "/" + name));
   }
 

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -126,6 +128,32 @@ class NearlyFullDiskTest {
           .as("moment %d", moment)
           .isInstanceOf(AppendOutcome.Committed.class);
     }
+  }
+
+  /** A follower that acknowledges all the time has no other reason to send a heartbeat. */
+  @Test
+  void aLateHeartbeatThatSaysThatADiskIsLowIsCorrected() {
+    PartitionId busy = topic("busy");
+    NodeId leader = client.leader(busy).orElseThrow();
+    NodeId needed = followers(leader).getFirst();
+    cluster.kill(followers(leader).getLast());
+    commit(busy, "before");
+    cluster.runForMs(2_000);
+    UUID process = cluster.node(needed).lives().processes().getLast();
+    Runnable talk =
+        () -> {
+          cluster.node(leader).peerConnected(needed); // a Begin, which the follower answers
+          cluster.runForMs(50);
+        };
+    talk.run();
+
+    cluster.node(leader).onPeerMessage(needed, new PeerMessage.Heartbeat(process, true));
+    assertRefused(client.produce(leader, busy, "refused"));
+    for (int i = 0; i < 110; i++) {
+      talk.run();
+    }
+
+    assertThat(client.produce(leader, busy, "after")).isInstanceOf(AppendOutcome.Committed.class);
   }
 
   @Test
