@@ -103,6 +103,14 @@ public final class SimDisk implements Disk {
     flushFailsBelow = "";
   }
 
+  /** Runs a check that reads files. No flush fails in it: the node would not learn of that. */
+  public void inspect(Runnable check) {
+    int before = flushesUntilFailure;
+    flushesUntilFailure = -1;
+    check.run();
+    flushesUntilFailure = before;
+  }
+
   /** Makes the next flush of a file or folder below this path fail, once. */
   public void failFlushOf(String path) {
     flushesUntilFailure = 0;

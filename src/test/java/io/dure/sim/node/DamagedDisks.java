@@ -127,11 +127,23 @@ final class DamagedDisks {
     olderDisks.heard(from, to);
   }
 
+  /**
+   * The registration of a process that used the lost disk may arrive after the node is whole again.
+   * The node cannot know what that process has promised, so it is incomplete once more.
+   */
+  void toldOfMissingProcess(NodeId node) {
+    if (!over && damaged.isEmpty() && wasDamaged(node)) {
+      damaged = Optional.of(node);
+      world.say(node, "is told of a process that its disk does not know");
+      lookAgain(node, Map.of(), () -> {});
+    }
+  }
+
   private void await(NodeId node, int looks) {
     if (over) {
       return;
     }
-    if (canLoseAll(node)) {
+    if (damaged.isEmpty() && canLoseAll(node)) {
       damage(node);
     } else if (looks > 0) {
       scheduler.afterMs(LOOK_EVERY_MS, () -> await(node, looks - 1));
@@ -179,7 +191,7 @@ final class DamagedDisks {
     if (rng.below(2) == 0) {
       scheduler.afterMs(rng.between(0, LONGEST_LEAD_MS), () -> takeDown(rng.pick(world.nodes())));
     }
-    lookAgain(node, Map.of());
+    lookAgain(node, Map.of(), this::next);
   }
 
   /** The damaged one is left with fewer of those who know better. */
@@ -191,21 +203,21 @@ final class DamagedDisks {
   }
 
   /** Once it has reached what was committed after its start, it has lost nothing any more. */
-  private void lookAgain(NodeId node, Map<PartitionId, Long> ends) {
+  private void lookAgain(NodeId node, Map<PartitionId, Long> ends, Runnable whenWhole) {
     scheduler.afterMs(
         LOOK_EVERY_MS,
         () -> {
           if (!world.isUp(node) || !world.sim(node).node().isServing()) {
-            lookAgain(node, Map.of());
+            lookAgain(node, Map.of(), whenWhole);
           } else if (ends.isEmpty()) {
-            lookAgain(node, committed.ends());
+            lookAgain(node, committed.ends(), whenWhole);
           } else if (!isWhole(node, ends)) {
-            lookAgain(node, ends);
+            lookAgain(node, ends, whenWhole);
           } else {
             damaged = Optional.empty();
             durability.whole(node);
             world.say(node, "holds everything again");
-            next();
+            whenWhole.run();
           }
         });
   }

@@ -444,7 +444,7 @@ final class NodeWorld {
     accessLists.started(life, clusters.get(node));
     sim.longestFlushUs(faults.longestFlushMs() * 1000L);
     sim.observed(() -> {
-      observer.look(life, sim);
+      disks.get(node).inspect(() -> observer.look(life, sim));
       accessLists.look(life);
     });
     sim.onFatal(() -> {
@@ -552,7 +552,10 @@ final class NodeWorld {
     sims.get(to)
         .node()
         .missingLife(from, sims.get(from).node().lives())
-        .ifPresent(sims.get(from).node()::livedOn);
+        .ifPresent(process -> {
+          sims.get(from).node().livedOn(process);
+          damagedDisks.toldOfMissingProcess(from);
+        });
     sims.get(from).node().peerConnected(to);
   }
 
