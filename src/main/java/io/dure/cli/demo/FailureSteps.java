@@ -4,12 +4,15 @@ import io.dure.cli.ClusterView;
 import io.dure.cli.demo.MachineSpeed.Limit;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.LogDirDescription;
 
 /**
  * The second part of the demonstration: brokers are killed, frozen and started again while records
@@ -212,6 +215,7 @@ final class FailureSteps {
     load.run(DemoContext.ALL_PARTITIONS, RATE);
     Thread.sleep(500);
     load.pause();
+    awaitCommitKnownToAll();
     demoContext.demoBrokers().kill(victims.get(0), victims.get(1));
     refusedEverywhere(survivor);
     Reading reading =
@@ -261,6 +265,50 @@ final class FailureSteps {
    * Writes to every partition with acks=all and acks=1, and checks that every write is refused in
    * time.
    */
+  /**
+   * Two brokers are enough to commit, so the third may be a moment behind, and it serves only what
+   * it knows to be committed. Records reach it together with the leader's high watermark: once it
+   * has one more, it knows of all that were acknowledged before.
+   */
+  private void awaitCommitKnownToAll() throws InterruptedException {
+    DemoBrokers.await("each partition takes one more record", 10_000, this::probeEachPartition);
+    DemoBrokers.await("all replicas are equally long", 10_000, this::replicasAreEquallyLong);
+  }
+
+  private boolean probeEachPartition() throws Exception {
+    for (ClusterView.Partition partition : demoContext.partitions()) {
+      int port = demoContext.demoBrokers().port(partition.leader().orElseThrow());
+      if (RawRequests.produce(port, DemoContext.TOPIC, partition.index(), (short) -1) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private boolean replicasAreEquallyLong() throws Exception {
+    var sizesOfEach = new HashSet<Map<Integer, Long>>();
+    for (var folders :
+        demoContext
+            .admin()
+            .describeLogDirs(DemoContext.FOUNDERS)
+            .allDescriptions()
+            .get()
+            .values()) {
+      var sizes = new HashMap<Integer, Long>();
+      for (LogDirDescription folder : folders.values()) {
+        folder
+            .replicaInfos()
+            .forEach((partition, replica) -> {
+              if (partition.topic().equals(DemoContext.TOPIC)) {
+                sizes.put(partition.partition(), replica.size());
+              }
+            });
+      }
+      sizesOfEach.add(sizes);
+    }
+    return sizesOfEach.size() == 1;
+  }
+
   private void refusedEverywhere(int survivor) throws IOException {
     long slowestMs = 0;
     long askedNs = System.nanoTime();
