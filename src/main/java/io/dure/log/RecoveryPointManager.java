@@ -26,6 +26,10 @@ final class RecoveryPointManager {
   private Optional<RecoveryPoint> flushing = Optional.empty();
 
   private long durableStart;
+
+  /** The visible start in the recovery point that became durable last. */
+  private long startInNewest;
+
   private boolean startPending;
   private int sinceDurable;
   private long appendedSince;
@@ -203,12 +207,17 @@ final class RecoveryPointManager {
 
   /** A recovery point has become durable: deletes the segments that it no longer lists. */
   private void isDurable(RecoveryPoint recoveryPoint) {
-    durableStart = recoveryPoint.visibleStart();
+    durableStart = Math.min(startInNewest, recoveryPoint.visibleStart());
+    startInNewest = recoveryPoint.visibleStart();
     startPending &= durableStart < body.visibleStart();
+    wanted |= startPending;
     body.deleteRetiredBefore(recoveryPoint.segments().getFirst().base());
   }
 
-  /** The visible start that survives a power cut. */
+  /**
+   * The visible start that both recovery points have durably. One is not enough: if it is damaged,
+   * it looks like an unfinished write, and the other would bring deleted records back.
+   */
   long durableStart() {
     return durableStart;
   }
@@ -236,9 +245,9 @@ final class RecoveryPointManager {
     if (last.end() > end) {
       encodedProducers().ifPresent(bytes -> body.snapshots().writeThrough(end, bytes));
       last = at(kept);
-      lowerThrough();
+      writeBothThrough();
     } else if (recoveryPointFiles.doubtsFound()) {
-      lowerThrough();
+      writeBothThrough();
     }
   }
 
@@ -246,7 +255,7 @@ final class RecoveryPointManager {
   void distrustFrom(long base) {
     if (last.end() > base) {
       last = last.before(base);
-      lowerThrough();
+      writeBothThrough();
     }
   }
 
@@ -265,7 +274,7 @@ final class RecoveryPointManager {
             -1,
             Segment.NO_TIME,
             knownProducers());
-    lowerThrough();
+    writeBothThrough();
     appendedSince = 0;
   }
 
@@ -337,14 +346,19 @@ final class RecoveryPointManager {
   }
 
   private void writeThrough() {
+    if (durableStart < last.visibleStart()) {
+      writeBothThrough();
+      return;
+    }
     flushNames();
     recoveryPointFiles.writeThrough(last);
     isDurable(last);
   }
 
-  private void lowerThrough() {
+  private void writeBothThrough() {
     flushNames();
     recoveryPointFiles.lowerThrough(last);
+    startInNewest = last.visibleStart();
     isDurable(last);
   }
 

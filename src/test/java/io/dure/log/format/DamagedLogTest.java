@@ -261,6 +261,26 @@ class DamagedLogTest {
     assertThat(log.lacks()).isPresent();
   }
 
+  @Test
+  void oneLostRecoveryPointBringsNoDeletedRecordsBack() {
+    for (int lost = 0; lost < 2; lost++) {
+      String folder = "lost-" + lost;
+      PartitionLog log = PartitionLog.open(disk, folder, LogSettings.DEFAULT);
+      for (int i = 0; i < 4; i++) {
+        log.appendAsLeader(LogFixture.batch(1, 600, i), 1, 0);
+      }
+      log.moveStart(2);
+      for (int flushes = 0; flushes < 10 && log.durableStart() < 2; flushes++) {
+        LogFixture.flush(log);
+      }
+      assertThat(log.durableStart()).isEqualTo(2);
+      disk.crash();
+      disk.open(folder + "/recovery-checkpoint-" + lost).resize(0);
+
+      assertThat(PartitionLog.open(disk, folder, LogSettings.DEFAULT).startOffset()).isEqualTo(2);
+    }
+  }
+
   /** The other recovery point must not describe records that were cut. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
