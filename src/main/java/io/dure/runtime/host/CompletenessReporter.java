@@ -64,7 +64,7 @@ public final class CompletenessReporter {
         reason());
   }
 
-  /** The leader remembers an acknowledgement of records that this replica does not hold. */
+  /** A message of the leader shows that this replica lacks records that it has acknowledged. */
   public void becameIncomplete() {
     LOG.warn(
         "{}{} holds less than it has acknowledged, as its leader knows: it is incomplete{} until it"

@@ -234,9 +234,9 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     if (durableEnd.delays(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
       return;
     }
-    boolean mayLack = message instanceof ReplicaMessage.Acknowledged && !isIncomplete();
+    boolean wasComplete = !isIncomplete();
     on(new QuorumEvent.ForReplica(new ReplicaEvent.Received(from, message)));
-    if (mayLack && isIncomplete()) {
+    if (wasComplete && isIncomplete()) {
       completeness.becameIncomplete();
     }
   }

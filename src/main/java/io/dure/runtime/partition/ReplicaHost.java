@@ -298,8 +298,7 @@ public final class ReplicaHost {
     if (closed || durableEnd.delays(message, replica.epoch(), () -> onMessage(from, message))) {
       return;
     }
-    boolean mayLack =
-        message instanceof ReplicaMessage.Acknowledged && !replica.state().isIncomplete();
+    boolean wasComplete = !replica.state().isIncomplete();
     long acknowledged = work().stuckLeader().acknowledged();
     on(new ReplicaEvent.Received(from, message));
     if (message instanceof ReplicaMessage.Began) {
@@ -308,7 +307,7 @@ public final class ReplicaHost {
     if (work().stuckLeader().acknowledged() > acknowledged) {
       loopReplicas.onFollowerProgress(from);
     }
-    if (mayLack && replica.state().isIncomplete()) {
+    if (wasComplete && replica.state().isIncomplete()) {
       completeness().becameIncomplete();
     }
   }
