@@ -11,8 +11,4 @@ package io.dure.runtime.settings;
  */
 public record JournalSettings(long fileBytes, int leastAppends, int entryBytes) {
   public static final JournalSettings DEFAULT = new JournalSettings(32L << 20, 4, 128 << 10);
-
-  public JournalSettings withFileBytes(long bytes) {
-    return new JournalSettings(bytes, leastAppends, entryBytes);
-  }
 }

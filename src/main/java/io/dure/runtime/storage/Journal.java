@@ -10,13 +10,11 @@ import io.dure.runtime.storage.JournalGroup.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -33,29 +31,13 @@ import org.slf4j.LoggerFactory;
  * mark has a number of its own, and only entries with this number count. So a log that is cut takes
  * another mark, and what was written for it before does not return.
  *
- * <p>The files are used in turn, each again once no log needs it. While none is free, entries are
- * refused, and their logs have to be flushed. Callable from all event loops; only the running task
- * of the {@link FlushQueue} writes, and there is at most one.
+ * <p>While none of the {@link JournalFiles} is free, entries are refused, and their logs have to be
+ * flushed. Callable from all event loops; only the running task of the {@link FlushQueue} writes,
+ * and there is at most one.
  */
 public final class Journal {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
-  private static final String NAME = "journal.";
-  private static final int FILES = 4;
   private static final int GROUP_BYTES = 1 << 20;
-  private static final int EMPTY_GROUP_BYTES = JournalGroup.blockBytes(0);
-
-  /**
-   * A file may take its usual size once for each so many logs, up to {@link #MOST_GROWTH} times.
-   */
-  static final int LOGS_PER_FILE = 500;
-
-  private static final int MOST_GROWTH = 8;
-
-  /** Each file takes at most this part (1/n) of the free disk space. */
-  private static final int SPACE_SHARE = 64;
-
-  /** On a small disk, the first file may take so much all the same. */
-  private static final long LEAST_FILE_BYTES = 1 << 20;
 
   /**
    * @param done gets the number of the file that has the entry, or nothing if it was refused
@@ -64,31 +46,23 @@ public final class Journal {
 
   private final Disk disk;
   private final FlushQueue flushes;
-  private final JournalSettings settings;
+  private final JournalFiles files;
   private final JournalRecovery recovery;
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.
   // Bounded, because a log has only the appends of one turn here.
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-  private final List<JournalFile> files = new ArrayList<>();
   private boolean scheduled;
   private boolean underWay;
   private boolean closed;
   private boolean used;
   private long marks;
 
-  /** The number of the newest file. */
-  private volatile int newest;
-
-  /** See {@link #wanted()}. */
-  private volatile int wanted;
-
   /** Whether entries are refused, because no file is free or the disk has failed. */
   private volatile boolean refuses;
 
   // Accessed only by the running task.
-  private final GroupBuffers buffers = new GroupBuffers();
   private List<Waiting> writing = List.of();
   private OptionalInt written = OptionalInt.empty();
 
@@ -98,54 +72,29 @@ public final class Journal {
   /** Whether nothing is written any more, because the disk has failed. */
   private volatile boolean broken;
 
-  /** Whether this process has begun a file. */
-  private volatile boolean begun;
-
-  private Journal(
-      Disk disk, FlushQueue flushes, JournalSettings settings, JournalRecovery recovery) {
+  private Journal(Disk disk, FlushQueue flushes, long fileBytes, JournalRecovery recovery) {
     this.disk = disk;
     this.flushes = flushes;
-    this.settings = settings;
     this.recovery = recovery;
-    this.files.addAll(recovery.files());
-    this.newest = recovery.newest();
-    this.marks = JournalGroup.number(newest + 1, 0);
+    this.files = new JournalFiles(disk, fileBytes, recovery);
+    this.marks = JournalGroup.number(recovery.newest() + 1, 0);
     this.damaged = recovery.isDamaged();
     this.refuses = true;
   }
 
   /** Opens the journal: reads what earlier processes left, and begins a new file. Blocks. */
-  public static Journal open(Disk disk, FlushQueue flushes, JournalSettings wanted) {
-    // Half of a share, so that further files may follow when some of the space is used.
-    long share = Math.max(LEAST_FILE_BYTES, disk.usableBytes() / SPACE_SHARE / 2);
-    JournalSettings settings = wanted.withFileBytes(Math.min(wanted.fileBytes(), share));
+  public static Journal open(Disk disk, FlushQueue flushes, JournalSettings settings) {
+    long fileBytes = Math.min(settings.fileBytes(), JournalFiles.mostFileBytes(disk));
     JournalRecovery found =
-        UnreadableFileRewrite.opening(disk, () -> new JournalRecovery(disk, settings.fileBytes()));
-    var journal = new Journal(disk, flushes, settings, found);
+        UnreadableFileRewrite.opening(disk, () -> new JournalRecovery(disk, fileBytes));
+    var journal = new Journal(disk, flushes, fileBytes, found);
     if (!journal.damaged) {
       journal.runOrBreak(() -> {
-        journal.endPrevious();
-        journal.refuses = !journal.beginNext();
+        journal.files.endPrevious();
+        journal.refuses = !journal.files.beginNext();
       });
     }
     return journal;
-  }
-
-  static boolean isFile(String name) {
-    return name.startsWith(NAME) && name.length() == NAME.length() + 1;
-  }
-
-  // ---- after a start ----
-
-  /** The last process may have ended while it began the newest file. */
-  private void endPrevious() {
-    files.stream()
-        .filter(file -> file.number() > 0 && !file.ended())
-        .forEach(JournalFile::writeLastAgain);
-    files.stream()
-        .filter(file -> file.number() == newest - 1 && !file.ended())
-        .findFirst()
-        .ifPresent(file -> writeEmpty(file, true));
   }
 
   /**
@@ -175,7 +124,7 @@ public final class Journal {
 
   /** The number of the newest file. */
   public int newest() {
-    return newest;
+    return files.newest();
   }
 
   /**
@@ -183,7 +132,7 @@ public final class Journal {
    * time. That is the one before the newest, once the newest has a quarter of its usual size.
    */
   public int wanted() {
-    return wanted;
+    return files.wanted();
   }
 
   /** Everything before {@code end} is flushed in the partition's log. */
@@ -206,8 +155,9 @@ public final class Journal {
     boolean begins;
     lock.lock();
     try {
-      files.forEach(change);
-      boolean free = refuses && !broken && !damaged && files.stream().anyMatch(this::isFree);
+      files.release(change);
+      boolean free = refuses && !broken && !damaged && files.hasFree();
+      boolean begun = files.hasBegun();
       begins = free && !begun && !underWay && !closed;
       if (begins) {
         underWay = true;
@@ -218,17 +168,13 @@ public final class Journal {
       lock.unlock();
     }
     if (begins) {
-      change(() -> refuses = !beginNext());
+      change(() -> refuses = !files.beginNext());
     }
   }
 
   /** Has the running task change the files. */
   private void change(Runnable work) {
     flushes.submitFirst(() -> runOrBreak(work), Runnable::run, this::answer);
-  }
-
-  private boolean isFree(JournalFile file) {
-    return file.number() != newest && !file.isNeeded();
   }
 
   // ---- writing ----
@@ -319,145 +265,12 @@ public final class Journal {
     }
   }
 
-  /**
-   * @param size an upper bound of the bytes in the file
-   */
   private void write(List<Entry> entries, int size) {
-    if (!makeRoom(current(), size) && !beginNext()) {
+    if (files.write(entries, size)) {
+      written = OptionalInt.of(files.newest());
+    } else {
       refuses = true;
-      return;
     }
-    JournalFile file = current();
-    lock.lock();
-    try {
-      // Already now, as a log may tell that it is flushed before this returns.
-      entries.forEach(entry -> file.need(entry.partition(), entry.end()));
-    } finally {
-      lock.unlock();
-    }
-    file.write(entries, neededFiles(), false, disk.cacheId(), buffers.next(size));
-    written = OptionalInt.of(file.number());
-    wanted = file.number() - (file.usedBytes() > settings.fileBytes() / 4 ? 1 : 2);
-  }
-
-  /**
-   * Whether the file takes {@code size} more bytes. A full file costs a flush of each log that
-   * needs it, so it may grow with their number: the flushes for each byte then stay the same.
-   */
-  private boolean makeRoom(JournalFile file, int size) {
-    if (file.fits(size)) {
-      return true;
-    }
-    int times;
-    lock.lock();
-    try {
-      times = Math.clamp(Math.ceilDiv(file.logs(), LOGS_PER_FILE), 1, MOST_GROWTH);
-    } finally {
-      lock.unlock();
-    }
-    file.limit(Math.min(times * settings.fileBytes(), disk.usableBytes() / SPACE_SHARE));
-    return file.fits(size);
-  }
-
-  private void writeEmpty(JournalFile file, boolean ends) {
-    file.write(List.of(), neededFiles(), ends, disk.cacheId(), buffers.next(EMPTY_GROUP_BYTES));
-  }
-
-  private Set<Integer> neededFiles() {
-    lock.lock();
-    try {
-      Set<Integer> needed = new HashSet<>();
-      for (JournalFile file : files) {
-        if (file.isNeeded()) {
-          needed.add(file.number());
-        }
-      }
-      return needed;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private JournalFile current() {
-    return newestFile().orElseThrow();
-  }
-
-  private Optional<JournalFile> newestFile() {
-    lock.lock();
-    try {
-      for (JournalFile file : files) {
-        if (file.number() == newest && newest > 0) {
-          return Optional.of(file);
-        }
-      }
-      return Optional.empty();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * Begins the next file, if one is free or may be added. The order makes a power cut in between
-   * harmless: first the current file says that the one to be written again is not needed, then that
-   * one begins anew, and at last the current one ends.
-   */
-  private boolean beginNext() {
-    Optional<JournalFile> free = takeFree();
-    if (free.isEmpty() && !mayAdd()) {
-      return false;
-    }
-    Optional<JournalFile> before = newestFile();
-    before.ifPresent(file -> writeEmpty(file, false));
-    JournalFile next =
-        free.orElseGet(() -> new JournalFile(disk.openForBlocks(newName()), settings.fileBytes()));
-    int number = newest + 1;
-    next.limit(settings.fileBytes());
-    next.begin(number, neededFiles(), disk.cacheId(), buffers.next(EMPTY_GROUP_BYTES));
-    disk.flushFolder("");
-    before.ifPresent(file -> writeEmpty(file, true));
-    lock.lock();
-    try {
-      files.add(next);
-      newest = number;
-    } finally {
-      lock.unlock();
-    }
-    begun = true;
-    return true;
-  }
-
-  private Optional<JournalFile> takeFree() {
-    lock.lock();
-    try {
-      Optional<JournalFile> free = files.stream().filter(this::isFree).findFirst();
-      free.ifPresent(files::remove);
-      return free;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /**
-   * A process that begins while logs need what the last one has written may have more files. So a
-   * mark never has a greater number than the newest file.
-   */
-  private boolean mayAdd() {
-    lock.lock();
-    try {
-      int most = begun ? FILES : JournalGroup.MOST_FILES;
-      return files.isEmpty()
-          || (files.size() < most && disk.usableBytes() / SPACE_SHARE >= settings.fileBytes());
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private String newName() {
-    int number = 0;
-    while (disk.exists(NAME + number)) {
-      number++;
-    }
-    return NAME + number;
   }
 
   private void answer() {
@@ -471,7 +284,7 @@ public final class Journal {
       more = !waiting.isEmpty() && !closed;
       underWay = more;
       if (closed) {
-        files.forEach(JournalFile::close);
+        files.close();
       }
     } finally {
       lock.unlock();
@@ -493,10 +306,8 @@ public final class Journal {
     lock.lock();
     try {
       boolean idle = !used && waiting.isEmpty();
-      boolean free = files.stream().noneMatch(JournalFile::isNeeded);
-      boolean small = files.size() == 1 && !files.getFirst().isUsed();
       used = false;
-      if (underWay || closed || broken || (!damaged && (!idle || !free || small))) {
+      if (underWay || closed || broken || (!damaged && !(idle && files.mayShrink()))) {
         return;
       }
       underWay = true;
@@ -504,36 +315,16 @@ public final class Journal {
     } finally {
       lock.unlock();
     }
-    change(damaged ? this::beginAnew : this::shrink);
-  }
-
-  private void shrink() {
-    writeEmpty(current(), false);
-    deleteFree();
-    if (beginNext()) {
-      deleteFree();
-    }
-  }
-
-  private void deleteFree() {
-    for (Optional<JournalFile> free = takeFree(); free.isPresent(); free = takeFree()) {
-      free.get().delete(disk);
-    }
+    change(damaged ? this::beginAnew : files::shrink);
   }
 
   private void beginAnew() {
     if (UnflushedMark.folders(disk).findAny().isPresent()) {
       return;
     }
-    lock.lock();
-    try {
-      files.forEach(file -> file.delete(disk));
-      files.clear();
-    } finally {
-      lock.unlock();
-    }
+    files.deleteAll();
     damaged = false;
-    refuses = !beginNext();
+    refuses = !files.beginNext();
   }
 
   /** Closes the files. No log may rely on the journal any more. */
@@ -542,7 +333,7 @@ public final class Journal {
     try {
       closed = true;
       if (!underWay) {
-        files.forEach(JournalFile::close);
+        files.close();
       }
     } finally {
       lock.unlock();

@@ -80,7 +80,7 @@ final class JournalRecovery {
 
   private void readAll(Disk disk, long fileBytes) {
     for (String name : disk.list("")) {
-      if (Journal.isFile(name)) {
+      if (JournalFiles.isFile(name)) {
         files.add(
             JournalFile.read(
                 disk.openForBlocks(name),

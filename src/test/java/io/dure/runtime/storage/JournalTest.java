@@ -95,7 +95,7 @@ class JournalTest {
     var settings = new JournalSettings(100_000, 1, 10_000);
     Journal journal = Journal.open(disk, flushes, settings);
     long mark = journal.newMark();
-    int logs = 3 * Journal.LOGS_PER_FILE;
+    int logs = 3 * JournalFiles.LOGS_PER_FILE;
     List<Integer> newest = new ArrayList<>();
     for (int round = 0; round < 5; round++) {
       List<ByteBuffer> batch = List.of(ByteBuffer.allocate(4).putInt(0, round));
