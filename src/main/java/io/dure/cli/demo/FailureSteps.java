@@ -262,10 +262,6 @@ final class FailureSteps {
   }
 
   /**
-   * Writes to every partition with acks=all and acks=1, and checks that every write is refused in
-   * time.
-   */
-  /**
    * Two brokers are enough to commit, so the third may be a moment behind, and it serves only what
    * it knows to be committed. Records reach it together with the leader's high watermark: once it
    * has one more, it knows of all that were acknowledged before.
@@ -309,6 +305,10 @@ final class FailureSteps {
     return sizesOfEach.size() == 1;
   }
 
+  /**
+   * Writes to every partition with acks=all and acks=1, and checks that every write is refused in
+   * time.
+   */
   private void refusedEverywhere(int survivor) throws IOException {
     long slowestMs = 0;
     long askedNs = System.nanoTime();
