@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** What was ever seen committed, by anybody: the truth that every log is held against. */
 final class CommittedLogs {
@@ -92,11 +93,15 @@ final class CommittedLogs {
       return compacted;
     }
 
-    /** The offsets below which every key has a later record, and those that are the last ones. */
-    Set<Long> lastOfEachKey() {
+    /**
+     * The offset of the last record of each key.
+     *
+     * @param held the batches of a replica, which may have some that nobody saw being committed
+     */
+    Set<Long> lastOfEachKey(List<Batch> held) {
       Map<Integer, Long> last = new HashMap<>();
-      batches
-          .values()
+      Stream.concat(
+              batches.values().stream(), held.stream().filter(batch -> mayBeUnseen(batch.base())))
           .forEach(
               batch -> batch.keys().forEach((offset, key) -> last.merge(key, offset, Math::max)));
       return Set.copyOf(last.values());

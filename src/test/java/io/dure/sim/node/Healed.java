@@ -189,7 +189,8 @@ final class Healed {
       PartitionId partition, NodeProbe.Replica replica, CommittedLogs.Log truth) {
     long start = replica.log().history().start();
     Set<Long> found = new HashSet<>();
-    for (Batch batch : Batch.of(replica.log(), start, truth.end())) {
+    List<Batch> held = Batch.of(replica.log(), start, truth.end());
+    for (Batch batch : held) {
       truth
           .differs(batch)
           .ifPresent(how -> {
@@ -197,7 +198,7 @@ final class Healed {
           });
       found.addAll(batch.keys().keySet());
     }
-    for (long last : truth.lastOfEachKey()) {
+    for (long last : truth.lastOfEachKey(held)) {
       if (last >= replica.log().startOffset() && !found.contains(last)) {
         throw new Violation(
             "a replica of " + partition + " lacks the last record of a key, at " + last);
