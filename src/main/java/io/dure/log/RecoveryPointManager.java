@@ -155,6 +155,9 @@ final class RecoveryPointManager {
   void catchUp() {
     if (body.flushedEnd() == body.history().end()
         && isPast(body.history().end(), body.active().base())) {
+      if (body.active().sizeBytes() == 0) {
+        flushNames(); // a recovery point lists only files that a power cut leaves
+      }
       appendedSince = 0;
       write(here(), encodedProducers());
     }

@@ -140,7 +140,12 @@ public final class LogRecovery {
     }
     RecoveryPoint recoveryPoint = known.get();
     for (RecoveryPoint.Extent extent : recoveryPoint.segments()) {
-      long size = bases.contains(extent.base()) ? sizeOf(extent.base()) : 0;
+      if (!bases.contains(extent.base())) {
+        // Also if it was empty then: records may have been acknowledged in it since.
+        return lowered(
+            recoveryPoint.before(extent.base()), Segment.name(extent.base()) + " is missing");
+      }
+      long size = sizeOf(extent.base());
       // A compacted segment has no zeros written ahead: a longer file is the one that it replaces.
       boolean other = extent.version() > 0 && size != extent.sizeBytes();
       if (size < extent.sizeBytes() || other) {

@@ -8,6 +8,7 @@ import io.dure.log.AppendInfo;
 import io.dure.log.PartitionLog;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.settings.LogSettings;
+import io.dure.log.settings.Retention;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;
@@ -68,6 +69,43 @@ class DamagedLogTest {
 
     assertThat(PartitionLog.open(disk, FOLDER, SMALL).lacks()).isEmpty();
     assertThat(disk.list(FOLDER)).noneMatch(name -> name.endsWith(".damaged"));
+  }
+
+  @Test
+  void aSegmentThatWasEmptyAtTheRecoveryPointIsMissedToo() {
+    PartitionLog log = written(LogSettings.DEFAULT, 1);
+    log.resetTo(93, ByteBuffer.allocate(0));
+    log.appendAsLeader(LogFixture.batch(1, 600, 1), 2, 0);
+    disk.crashProcess();
+    disk.delete(FOLDER + "/00000000000000000093.log");
+
+    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 93, 2);
+
+    assertThat(log.endOffset()).isEqualTo(93);
+    assertThat(log.lacks()).get().asString().contains("00000000000000000093.log is missing");
+  }
+
+  @Test
+  void aPowerCutTakesNoEmptySegmentThatARecoveryPointLists() {
+    LongStream.range(0, 50).forEach(DamagedLogTest::cutPowerAfterNewSegments);
+  }
+
+  private static void cutPowerAfterNewSegments(long seed) {
+    var cut = new SimDisk(new SimRng(seed));
+    var expiring = LogSettings.DEFAULT.withRetention(new Retention(1, -1));
+    PartitionLog log = PartitionLog.open(cut, FOLDER, expiring);
+    log.resetTo(93, ByteBuffer.allocate(0));
+    cut.crash();
+    log = PartitionLog.open(cut, FOLDER, expiring);
+    assertThat(log.lacks()).as("after a reset").isEmpty();
+
+    log.appendAsLeader(LogFixture.batch(1, 600, 1), 2, 0);
+    LogFixture.flush(log);
+    assertThat(log.keptFrom(94, Long.MAX_VALUE / 2)).as("begins a segment").isEqualTo(94);
+    log.releaseIdleResources();
+    cut.crash();
+
+    assertThat(PartitionLog.open(cut, FOLDER, expiring).lacks()).isEmpty();
   }
 
   @Test
