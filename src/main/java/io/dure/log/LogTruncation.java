@@ -79,7 +79,7 @@ final class LogTruncation {
     body.disk.flushFolder(body.folder);
     var only = Segment.empty(body.disk, body.folder, start);
     only.file();
-    // At once, because the recovery point lists the file: without it the log counts as damaged.
+    // At once, because the recovery point lists the file: without it the log may count as damaged.
     body.disk.flushFolder(body.folder);
     body.segments.add(only);
     points.newNames();

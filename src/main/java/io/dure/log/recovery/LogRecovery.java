@@ -140,12 +140,12 @@ public final class LogRecovery {
     }
     RecoveryPoint recoveryPoint = known.get();
     for (RecoveryPoint.Extent extent : recoveryPoint.segments()) {
-      if (!bases.contains(extent.base())) {
+      if (!bases.contains(extent.base()) && !mayBeUnfinishedReset(recoveryPoint)) {
         // Also if it was empty then: records may have been acknowledged in it since.
         return lowered(
             recoveryPoint.before(extent.base()), Segment.name(extent.base()) + " is missing");
       }
-      long size = sizeOf(extent.base());
+      long size = bases.contains(extent.base()) ? sizeOf(extent.base()) : 0;
       // A compacted segment has no zeros written ahead: a longer file is the one that it replaces.
       boolean other = extent.version() > 0 && size != extent.sizeBytes();
       if (size < extent.sizeBytes() || other) {
@@ -157,6 +157,17 @@ public final class LogRecovery {
       }
     }
     return recoveryPoint;
+  }
+
+  /**
+   * A reset writes its recovery point before it makes the segment. It has finished if the log is
+   * known to have been durable up to its new start.
+   */
+  private boolean mayBeUnfinishedReset(RecoveryPoint recoveryPoint) {
+    RecoveryPoint.Extent last = recoveryPoint.last();
+    return recoveryPoint.segments().size() == 1
+        && last.sizeBytes() == 0
+        && leastEnd < Math.max(1, last.base());
   }
 
   private long sizeOf(long base) {

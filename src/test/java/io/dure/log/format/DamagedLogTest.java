@@ -86,6 +86,15 @@ class DamagedLogTest {
   }
 
   @Test
+  void aResetThatEndedBeforeItMadeItsSegmentIsNoDamage() {
+    written(LogSettings.DEFAULT, 1).resetTo(93, ByteBuffer.allocate(0));
+    disk.crashProcess();
+    disk.delete(FOLDER + "/00000000000000000093.log");
+
+    assertThat(PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 1, 1).lacks()).isEmpty();
+  }
+
+  @Test
   void aPowerCutTakesNoEmptySegmentThatARecoveryPointLists() {
     LongStream.range(0, 50).forEach(DamagedLogTest::cutPowerAfterNewSegments);
   }
