@@ -159,9 +159,11 @@ final class DamagedDisks {
    */
   private List<DiskDamage> possible(NodeId node) {
     boolean othersHold = isMetByAll(node, this::othersHold);
-    return Switches.DAMAGES.stream()
-        .filter(each -> othersHold || (each != DiskDamage.CUT_SHORT && each != DiskDamage.ZEROED))
-        .toList();
+    return Switches.DAMAGES.stream().filter(each -> othersHold || !looksUnfinished(each)).toList();
+  }
+
+  private static boolean looksUnfinished(DiskDamage damage) {
+    return damage == DiskDamage.CUT_SHORT || damage == DiskDamage.ZEROED;
   }
 
   private void damage(NodeId node) {
@@ -182,7 +184,14 @@ final class DamagedDisks {
     world.counts().damagedDisks++;
     DiskDamage damage = rng.pick(possible);
     Optional<DiskCopy> older = olderDisks.backupOf(node);
+    DiskCopy before = disk.copy();
     String how = damage.strike(disk, older.orElseGet(new SimDisk(rng.split())::copy), rng);
+    if (looksUnfinished(damage)
+        && durability.changesUncommitted(before, disk.copy(), committed.ends())) {
+      // The node may have acknowledged those batches, and their leader may still count that.
+      disk.restore(before);
+      how = "stays as it is";
+    }
     if (damage == DiskDamage.OLDER && older.isPresent()) {
       olderDisks.putBack(node);
     }

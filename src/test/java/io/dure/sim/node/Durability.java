@@ -117,6 +117,17 @@ final class Durability {
     lostFromMemory.put(node, new ArrayList<>(List.of(disks.get(node).copyWithUnflushed())));
   }
 
+  /** Whether a log had uncommitted batches in one copy of a disk, and differs in the other. */
+  boolean changesUncommitted(
+      DiskCopy before, DiskCopy after, Map<PartitionId, Long> committedEnds) {
+    return homes.entrySet().stream()
+        .anyMatch(home -> {
+          Segments was = Segments.in(before.filesIn(home.getValue().folder));
+          return !was.logs().equals(Segments.in(after.filesIn(home.getValue().folder)).logs())
+              && was.haveBatchFrom(committedEnds.getOrDefault(home.getKey(), 0L));
+        });
+  }
+
   /** Whether the disk has ever lost something, also at the hands of a simulated person. */
   boolean hasLost(NodeId node) {
     return everLost.contains(node);

@@ -61,6 +61,18 @@ record Segments(
     return logs.isEmpty() ? Long.MAX_VALUE : logs.firstKey();
   }
 
+  /** Whether some batch begins at {@code offset} or later. */
+  boolean haveBatchFrom(long offset) {
+    for (ByteBuffer bytes : logs.values()) {
+      for (int at = next(bytes, 0); at >= 0; at = next(bytes, at + Batch.sizeAt(bytes, at))) {
+        if (Batch.baseAt(bytes, at) >= offset) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   /** Whether a batch is there, or was dropped with the beginning of the log. */
   boolean hold(boolean compacted, long base, int contentCrc) {
     // A swap may have taken the place of others without that its own name is durable: recovery
