@@ -140,6 +140,23 @@ public final class LogRepair {
   }
 
   /**
+   * Has the log's first batch follow the stretch, if all its records are deleted. Damage may have
+   * kept the start from moving that far, and no other replica has these records any more.
+   *
+   * @return whether the start of the log's history has moved
+   */
+  public boolean dropIfDeleted(Damage damage) {
+    boolean moves =
+        body.damagedStretches().contains(damage)
+            && damage.end() > body.history().start()
+            && damage.end() <= body.visibleStart();
+    if (moves) {
+      body.startAt(damage.end(), body.visibleStart());
+    }
+    return moves;
+  }
+
+  /**
    * The first offset (inclusive) of a damaged stretch to fetch from another replica. Offsets below
    * the log's start are not needed.
    */

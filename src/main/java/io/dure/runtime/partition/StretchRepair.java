@@ -56,6 +56,9 @@ final class StretchRepair {
   }
 
   void begin() {
+    if (host.log().repair().dropIfDeleted(damage)) {
+      host.onStartMoved(host.history().start());
+    }
     boolean mayBeCompacted =
         damage.version() > 0 || host.log().settings().compactionSettings().enabled();
     request(

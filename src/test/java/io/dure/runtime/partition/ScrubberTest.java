@@ -6,7 +6,9 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.log.PartitionLog;
 import io.dure.runtime.host.ScrubTask;
+import io.dure.runtime.partition.Partitions.DeleteOutcome;
 import io.dure.runtime.partition.Partitions.Failure;
 import io.dure.runtime.partition.Partitions.ReadOutcome;
 import io.dure.runtime.settings.NodeSettings;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Stored records that a disk has changed are found by reading them again. */
 class ScrubberTest {
   private static final String SEGMENT = "t-0/00000000000000000000.log";
+  private static final int IN_THE_LENGTH = 8;
   private static final int IN_THE_RECORDS = 70;
 
   /** Until what was written is below the recovery point, and was read again. */
@@ -66,6 +69,33 @@ class ScrubberTest {
         () -> cluster.disk(leader).contents(SEGMENT)[IN_THE_RECORDS] == before[IN_THE_RECORDS]);
     assertThat(client.values(leader, partition)).containsExactly("first", "second");
     assertThat(failures(leader)).isEmpty();
+  }
+
+  /** The damage hides where the first batch that is kept begins, and the others have deleted it. */
+  @Test
+  void deletedRecordsAreMendedWithoutAnotherReplica() {
+    PartitionId partition = written(3);
+    client.produceUntilCommitted(partition, "third");
+    cluster.runForMs(100);
+    NodeId leader = client.leader(partition).orElseThrow();
+    NodeId follower =
+        cluster.voters().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+    PartitionLog log =
+        cluster.node(follower).shards().getFirst().host(partition).orElseThrow().log();
+    cluster.disk(follower).flipBit(SEGMENT, IN_THE_LENGTH, 4);
+
+    var deleted = new Pending<DeleteOutcome>();
+    long deadlineMs = cluster.scheduler().nowMs() + 5_000;
+    cluster
+        .node(leader)
+        .partitions()
+        .deleteRecords(partition, 2, deadlineMs, Runnable::run, deleted);
+    client.until(deleted);
+    assertThat(log.history().start()).isZero();
+    cluster.runForMs(FOUND_WITHIN_MS);
+
+    assertThat(failures(follower)).isEmpty();
+    assertThat(log.readSpan(log.history().start(), 1 << 20, 3).end()).isEqualTo(3);
   }
 
   @Test
