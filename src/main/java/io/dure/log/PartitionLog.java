@@ -137,7 +137,7 @@ public final class PartitionLog implements AutoCloseable {
     return body.visibleStart();
   }
 
-  /** The start offset that survives a power cut. */
+  /** The start offset that survives a power cut, and the loss of one recovery point. */
   public long durableStart() {
     return points.durableStart();
   }

@@ -360,7 +360,7 @@ final class RecoveryPointManager {
 
   private void writeBothThrough() {
     flushNames();
-    recoveryPointFiles.lowerThrough(last);
+    recoveryPointFiles.writeBothThrough(last);
     startInNewest = last.visibleStart();
     isDurable(last);
   }

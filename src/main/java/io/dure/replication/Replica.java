@@ -26,7 +26,7 @@ import java.util.Optional;
  *       late duplicate of a Begin cannot remove acknowledged records. The same holds for a follower
  *       whose log is empty: everything before its start is committed.
  *   <li>Records that claim the leader's epoch, but not from the offset at which the leader began
- *       it, are damaged. The follower cuts them and is incomplete.
+ *       it, are damaged and no such prefix. The follower cuts them and is incomplete.
  *   <li>A replica whose disk has lost something is incomplete. Its answer to a fence does not
  *       count, until it has joined an epoch again. A Begin that reaches this process describes a
  *       log with everything that an earlier process of this node may have acknowledged in the

@@ -178,7 +178,7 @@ public final class LogRecovery {
 
   private RecoveryPoint lowered(RecoveryPoint lower, String reason) {
     damaged(reason);
-    recoveryPointFiles.lowerThrough(lower);
+    recoveryPointFiles.writeBothThrough(lower);
     return lower;
   }
 

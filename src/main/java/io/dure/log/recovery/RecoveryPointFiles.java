@@ -10,7 +10,8 @@ import java.util.Optional;
  * The two files that hold a log's recovery points; the newer valid one counts. One of them is known
  * to be durable and is not touched. The other is overwritten, at first without a flush, since
  * losing it only makes a recovery longer. Once it has been flushed, the files change roles. Before
- * a log is cut below its recovery point, a lower one must be written with {@link #lowerThrough}.
+ * a log is cut below its recovery point, a lower one must be written with {@link
+ * #writeBothThrough}.
  *
  * <pre>
  *   Written ── flush taken by a ticket ─▶ Flushing (no writes) ── ticket ran ─▶ durable; the other is written next
@@ -152,9 +153,9 @@ public final class RecoveryPointFiles {
 
   /**
    * As {@link #writeThrough}, to both files: if one is damaged later, the other must not describe
-   * what the log has not any more.
+   * records that were cut or deleted.
    */
-  public void lowerThrough(RecoveryPoint recoveryPoint) {
+  public void writeBothThrough(RecoveryPoint recoveryPoint) {
     writeThrough(recoveryPoint);
     writeThrough(recoveryPoint);
   }

@@ -328,6 +328,16 @@ class DamagedLogTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aStartThatIsDurableOnReturnIsInBothRecoveryPoints(int lost) {
+    written(LogSettings.DEFAULT, 4).advanceStart(2);
+    disk.crash();
+    disk.open(FOLDER + "/recovery-checkpoint-" + lost).resize(0);
+
+    assertThat(PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT).startOffset()).isEqualTo(2);
+  }
+
   /** The other recovery point must not describe records that were cut. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
