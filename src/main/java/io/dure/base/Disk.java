@@ -52,10 +52,10 @@ public interface Disk {
   void flushFolder(String folder);
 
   /**
-   * Names the memory in which the system keeps what is not flushed yet. While the name is the same,
-   * nothing of it was lost, also if the process has ended meanwhile.
+   * Identifies the current boot of the machine. An equal id does not prove that unflushed writes
+   * have survived: a file system also loses its page cache when it is shut down and mounted again.
    */
-  String cacheId();
+  String bootId();
 
   /** Bytes that may still be written. Cheap enough for event loops. */
   long usableBytes();

@@ -63,7 +63,7 @@ final class FeatureLevels {
     if (update.level() < level(update.feature()) && !feature.get().mayFall()) {
       return Optional.of(
           start
-              + ". This level is never lowered, as the metadata log has records that releases"
+              + ". This level is never lowered, as the brokers have stored data that releases"
               + " without it cannot read.");
     }
     Optional<String> broker = whoCannot(update);

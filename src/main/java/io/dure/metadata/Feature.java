@@ -38,7 +38,13 @@ public enum Feature {
    * Dure's own. 1: replicas may acknowledge records before they are flushed ({@link
    * DurabilityLevel}). The level rises by itself when that is first asked for.
    */
-  DURABILITY_VERSION("dure.durability.version", 0, 1);
+  DURABILITY_VERSION("dure.durability.version", 0, 1),
+  /**
+   * Dure's own. 1: brokers write version 2 of the storage formats, which earlier releases cannot
+   * read. New clusters start at this level; an upgraded cluster stays at 0 until an operator raises
+   * it.
+   */
+  STORAGE_VERSION("dure.storage.version", 0, 1);
 
   private static final List<FeatureRange> SUPPORTED =
       Arrays.stream(values()).map(Feature::range).toList();
@@ -78,10 +84,10 @@ public enum Feature {
   }
 
   /**
-   * Whether the level may be lowered. What {@link #SECURITY_VERSION} allows stays in the metadata
-   * log, where earlier releases cannot read it.
+   * Whether the level may be lowered. What {@link #SECURITY_VERSION} and {@link #STORAGE_VERSION}
+   * allow stays on disk, where earlier releases cannot read it.
    */
   public boolean mayFall() {
-    return this != SECURITY_VERSION;
+    return this != SECURITY_VERSION && this != STORAGE_VERSION;
   }
 }

@@ -61,8 +61,16 @@ public final class SimDisk implements Disk {
    * invalid.
    */
   public void crash() {
-    life++;
     powerCuts++;
+    dropCache();
+  }
+
+  /**
+   * Loses unflushed writes as {@link #crash} does, but without a reboot: the file system was shut
+   * down and mounted again, so {@link #bootId} stays the same.
+   */
+  public void dropCache() {
+    life++;
     for (NameChange change : pending) {
       if (rng.below(2) == 0) {
         makeDurable(change);
@@ -461,7 +469,7 @@ public final class SimDisk implements Disk {
   }
 
   @Override
-  public String cacheId() {
+  public String bootId() {
     return "memory " + powerCuts;
   }
 

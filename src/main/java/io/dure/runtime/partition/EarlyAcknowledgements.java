@@ -68,7 +68,7 @@ final class EarlyAcknowledgements implements FlushDelay {
    * it has them, they are appended.
    */
   private boolean isLost(UnflushedMark found) {
-    return !found.memory().equals(context.disk().cacheId())
+    return !found.memory().equals(context.disk().bootId())
         && (found.journal().isEmpty() || !journaled(0).replay(found.journal().getAsLong()));
   }
 
@@ -124,7 +124,7 @@ final class EarlyAcknowledgements implements FlushDelay {
    * all that it counts for is flushed: see {@link #flushed}.
    */
   private void writeMark() {
-    String memory = context.disk().cacheId();
+    String memory = context.disk().bootId();
     if (staysInMemory()) {
       if (isJournal()) {
         mark.distrust();

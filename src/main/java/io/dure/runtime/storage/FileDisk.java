@@ -50,7 +50,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   private final FileChannel lockChannel;
   private final FileLock lock;
   private final ReservedFileDescriptors reservedDescriptors;
-  private final String cacheId = readCacheId();
+  private final String bootId = readBootId();
   private volatile int blockBytes;
 
   private FileDisk(Path root, FileChannel lockChannel, FileLock lock) {
@@ -289,11 +289,11 @@ public final class FileDisk implements Disk, AutoCloseable {
 
   /** The id of the machine's start; that of this process where the system does not tell one. */
   @Override
-  public String cacheId() {
-    return cacheId;
+  public String bootId() {
+    return bootId;
   }
 
-  private static String readCacheId() {
+  private static String readBootId() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
     } catch (IOException notTold) {

@@ -125,7 +125,7 @@ final class JournalFiles {
     JournalFile file = current();
     // Already now, as a log may tell that it is flushed before this returns.
     need(file, entries);
-    file.write(entries, neededFiles(), false, disk.cacheId(), buffers.next(size));
+    file.write(entries, neededFiles(), false, disk.bootId(), buffers.next(size));
     wanted = file.number() - (file.usedBytes() > fileBytes / 4 ? 1 : 2);
     return true;
   }
@@ -147,7 +147,7 @@ final class JournalFiles {
   }
 
   private void writeEmpty(JournalFile file, boolean ends) {
-    file.write(List.of(), neededFiles(), ends, disk.cacheId(), buffers.next(EMPTY_GROUP_BYTES));
+    file.write(List.of(), neededFiles(), ends, disk.bootId(), buffers.next(EMPTY_GROUP_BYTES));
   }
 
   private JournalFile current() {
@@ -192,7 +192,7 @@ final class JournalFiles {
         free.orElseGet(() -> new JournalFile(disk.openForBlocks(newName()), fileBytes));
     int number = newest + 1;
     next.limit(fileBytes);
-    next.begin(number, neededFiles(), disk.cacheId(), buffers.next(EMPTY_GROUP_BYTES));
+    next.begin(number, neededFiles(), disk.bootId(), buffers.next(EMPTY_GROUP_BYTES));
     disk.flushFolder("");
     before.ifPresent(file -> writeEmpty(file, true));
     synchronized (this) {

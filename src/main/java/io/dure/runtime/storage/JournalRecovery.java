@@ -86,7 +86,7 @@ final class JournalRecovery {
                 disk.openForBlocks(name),
                 fileBytes,
                 (file, at, group) -> {
-                  if (!group.memory().equals(disk.cacheId())) {
+                  if (!group.memory().equals(disk.bootId())) {
                     group.entries().forEach(entry -> add(file, at, group.number(), entry));
                   }
                 }));

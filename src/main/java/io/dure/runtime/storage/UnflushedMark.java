@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 
 /**
  * A file in the folder of a log whose replica acknowledges records before it flushes the log. It
- * names the memory that holds them ({@link Disk#cacheId}). If a later process of the node has
+ * names the memory that holds them ({@link Disk#bootId}). If a later process of the node has
  * another one, the machine has lost its memory in between, and with it perhaps acknowledged
  * records, unless the journal has them.
  *

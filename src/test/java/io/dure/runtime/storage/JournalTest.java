@@ -170,7 +170,7 @@ class JournalTest {
     var disk = new SimDisk(new SimRng(1));
     var life = new Life(disk);
     disk.makeFolder("t-0");
-    new UnflushedMark(disk.cacheId(), OptionalLong.of(life.marks[0])).write(disk, "t-0");
+    new UnflushedMark(disk.bootId(), OptionalLong.of(life.marks[0])).write(disk, "t-0");
     life.add(0, 0, 700);
     flushes.runAll();
     disk.delete("journal.0");
