@@ -479,9 +479,8 @@ public final class Node {
           if (left.decrementAndGet() == 0) {
             metadataLoop()
                 .run(() -> {
-                  states.close();
                   journal.close();
-                  then.run();
+                  states.close(metadataLoop(), then);
                 });
           }
         };

@@ -291,6 +291,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   private void failed(DiskException why) {
     if (whenClosed.isPresent()) {
       flushing = false;
+      context.states().onLogFailed();
       writeNoMore();
       closeIfFree();
     } else if (!abandoned) {
@@ -304,6 +305,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    */
   public void abandon() {
     abandoned = true;
+    context.states().onLogFailed();
     context.journaledLogs().remove(this);
     dropRecentRecords();
     afterFlush = List.of();

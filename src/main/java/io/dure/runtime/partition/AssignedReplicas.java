@@ -388,6 +388,9 @@ final class AssignedReplicas {
   /** Closes all replicas, then runs {@code then}. Their files stay. */
   void close(Runnable then) {
     closed = true;
+    if (incarnation.isEmpty() || !openQueue.isEmpty() || failed.count() > 0) {
+      context.states().onLogsLeftUnopened();
+    }
     var open = List.copyOf(hosts.values());
     hosts.clear();
     var left = new int[] {open.size() + 1};

@@ -111,6 +111,10 @@ final class ReplicaOpenQueue {
     return folders;
   }
 
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
   private void schedule() {
     if (!scheduled && !waiting.isEmpty()) {
       scheduled = true;

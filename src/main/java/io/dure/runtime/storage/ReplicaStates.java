@@ -57,12 +57,16 @@ public final class ReplicaStates {
 
   private final Disk disk;
   private final FlushQueue flushes;
+  private final Optional<UUID> process;
+  private final boolean stoppedCleanly;
+  private volatile boolean logsFlushed = true;
   private final ReentrantLock lock = new ReentrantLock();
   // Guarded by the lock. Bounded, because a replica persists one state at a time.
   private final Map<PartitionId, ReplicaStateEntry> live = new HashMap<>();
   private List<Change> waiting = new ArrayList<>();
   private boolean underWay;
   private boolean closed;
+  private Runnable afterLastWrite = () -> {};
 
   // Accessed only by the running task.
   private DiskFile file;
@@ -73,6 +77,13 @@ public final class ReplicaStates {
   private ReplicaStates(Disk disk, FlushQueue flushes, Optional<NodeSettings> starting) {
     this.disk = disk;
     this.flushes = flushes;
+    this.process = starting.map(NodeSettings::process);
+    this.stoppedCleanly =
+        disk.exists(FILE)
+            ? CleanShutdownMarker.read(disk)
+                .filter(marker -> marker.matches(CleanShutdownMarker.contents(disk, FILE)))
+                .isPresent()
+            : !disk.exists(PartitionFolders.METADATA);
     disk.delete(NEXT_FILE);
     boolean damaged = false;
     if (disk.exists(FILE)) {
@@ -91,6 +102,7 @@ public final class ReplicaStates {
     }
     starting.ifPresent(this::begin);
     this.file = rewrite();
+    CleanShutdownMarker.remove(disk);
   }
 
   /** Opens the file in the folder of a stopped node, to inspect or repair it. */
@@ -243,6 +255,29 @@ public final class ReplicaStates {
   }
 
   // ---- the processes that used the folder ----
+
+  /**
+   * Whether the previous process that used this data directory flushed and closed all logs. Also
+   * true for a directory that no process has used.
+   */
+  public boolean stoppedCleanly() {
+    return stoppedCleanly;
+  }
+
+  /** Records that a log cannot be flushed, so that the shutdown of this process is not clean. */
+  public void onLogFailed() {
+    logsFlushed = false;
+  }
+
+  /**
+   * Records that this process closes before it has opened all logs. These remain as the previous
+   * process left them, so this shutdown is clean only if the previous one was.
+   */
+  public void onLogsLeftUnopened() {
+    if (!stoppedCleanly) {
+      logsFlushed = false;
+    }
+  }
 
   /** Whether the process has used this folder. */
   public boolean remembers(UUID process) {
@@ -409,21 +444,20 @@ public final class ReplicaStates {
     boolean last;
     lock.lock();
     try {
-      more = !waiting.isEmpty() && !closed;
+      more = !waiting.isEmpty();
       underWay = more;
-      last = closed;
+      last = closed && !more;
     } finally {
       lock.unlock();
-    }
-    if (last) {
-      file.close();
-      return;
     }
     if (more) {
       flushes.submitFirst(this::write, Runnable::run, this::written);
     }
     for (Change change : durable) {
       change.owner().execute(change.done());
+    }
+    if (last) {
+      afterLastWrite.run();
     }
   }
 
@@ -461,18 +495,41 @@ public final class ReplicaStates {
     }
   }
 
-  /** Accepts no more changes, and closes the file when no task is under way. */
+  /**
+   * Writes the waiting changes and then the clean-shutdown marker, and runs {@code done} through
+   * {@code owner} when both are durable. To be called after all logs are closed.
+   */
+  public void close(Executor owner, Runnable done) {
+    closeAndThen(() -> flushes.submitFirst(this::finish, owner, done));
+  }
+
+  /** Writes the waiting changes and closes the file, without recording a clean shutdown. */
   public void close() {
+    closeAndThen(() -> file.close());
+  }
+
+  private void finish() {
+    fillTo(end + 1); // a rewrite by another process leaves no zeros, and so changes the length
+    file.flush();
+    file.close();
+    if (logsFlushed) {
+      process.ifPresent(
+          id -> CleanShutdownMarker.of(id, CleanShutdownMarker.contents(disk, FILE)).write(disk));
+    }
+  }
+
+  private void closeAndThen(Runnable then) {
     boolean now;
     lock.lock();
     try {
       closed = true;
+      afterLastWrite = then;
       now = !underWay;
     } finally {
       lock.unlock();
     }
     if (now) {
-      file.close();
+      then.run();
     }
   }
 }

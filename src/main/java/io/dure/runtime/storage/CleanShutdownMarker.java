@@ -1,0 +1,84 @@
+package io.dure.runtime.storage;
+
+import io.dure.base.Disk;
+import io.dure.base.DiskFile;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+
+/**
+ * The file {@code clean-shutdown}: written as the last step of an orderly shutdown, and removed by
+ * the next start. Earlier releases leave it in place, but every process rewrites {@code
+ * replica-states}, so the marker is valid only while that file is unchanged. All methods block.
+ *
+ * @param process the process that closed the data directory
+ * @param statesBytes length of {@code replica-states} at that time
+ * @param statesChecksum CRC-32C of that file
+ */
+record CleanShutdownMarker(UUID process, long statesBytes, int statesChecksum) {
+  static final String FILE = "clean-shutdown";
+
+  private static final int VERSION = 1;
+  private static final int BYTES = 36;
+
+  static CleanShutdownMarker of(UUID process, ByteBuffer states) {
+    return new CleanShutdownMarker(process, states.remaining(), checksum(states));
+  }
+
+  /** Whether {@code states} is the content of {@code replica-states} that the process left. */
+  boolean matches(ByteBuffer states) {
+    return equals(of(process, states));
+  }
+
+  /** Empty if the file is missing, torn or damaged. */
+  static Optional<CleanShutdownMarker> read(Disk disk) {
+    ByteBuffer bytes = contents(disk, FILE);
+    if (bytes.remaining() != BYTES
+        || bytes.getInt(BYTES - 4) != checksum(bytes.slice(0, BYTES - 4))
+        || bytes.getInt() != VERSION) {
+      return Optional.empty();
+    }
+    UUID process = new UUID(bytes.getLong(), bytes.getLong());
+    return Optional.of(new CleanShutdownMarker(process, bytes.getLong(), bytes.getInt()));
+  }
+
+  /** Returns when the marker is durable. */
+  void write(Disk disk) {
+    ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(VERSION);
+    bytes.putLong(process.getMostSignificantBits()).putLong(process.getLeastSignificantBits());
+    bytes.putLong(statesBytes).putInt(statesChecksum);
+    bytes.putInt(checksum(bytes.slice(0, BYTES - 4)));
+    try (DiskFile file = disk.open(FILE)) {
+      file.write(0, bytes.flip());
+      file.flush();
+    }
+    disk.flushFolder("");
+  }
+
+  /** Returns when the removal is durable. */
+  static void remove(Disk disk) {
+    if (disk.exists(FILE)) {
+      disk.delete(FILE);
+      disk.flushFolder("");
+    }
+  }
+
+  /** The whole content of a file; no bytes if it does not exist. */
+  static ByteBuffer contents(Disk disk, String name) {
+    if (!disk.exists(name)) {
+      return ByteBuffer.allocate(0);
+    }
+    try (DiskFile file = disk.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(0, bytes);
+      return bytes.flip();
+    }
+  }
+
+  private static int checksum(ByteBuffer bytes) {
+    var crc = new CRC32C();
+    crc.update(bytes.duplicate());
+    return (int) crc.getValue();
+  }
+}
