@@ -90,8 +90,9 @@ public final class PartitionLog implements AutoCloseable {
   /**
    * Opens the log, given what the caller knows of its earlier state.
    *
-   * @param leastEnd everything below (exclusive) was durable; if the log ends before that, it is
-   *     incomplete
+   * @param leastEnd everything below (exclusive) was durable. It tells missing files from files
+   *     that were never written. The caller compares it with the end of the log, after it has
+   *     replayed the journal
    * @param lastEpoch the newest epoch that this replica is known to have adopted, or -1. A power
    *     cut may have left records of the next epochs, but none of a much later one. This is checked
    *     because no checksum covers the epoch.
@@ -111,14 +112,22 @@ public final class PartitionLog implements AutoCloseable {
 
   /**
    * Why the log may hold less than was durable in it, as text for operators; empty if nothing is
-   * known to be missing. It stays set, also over restarts, until {@link #isComplete} is called.
+   * known to be missing. It stays set, also over restarts, until {@link #markComplete} is called.
    */
   public Optional<String> lacks() {
     return lacks;
   }
 
+  /** Records why the log is incomplete, unless it has a reason already. Durable on return. */
+  public void markIncomplete(String reason) {
+    if (lacks.isEmpty()) {
+      new DamageQuarantine(body.disk, body.folder).markThrough(reason);
+      lacks = Optional.of(reason);
+    }
+  }
+
   /** Marks the log as complete, once all missing records have been copied. Durable on return. */
-  public void isComplete() {
+  public void markComplete() {
     if (lacks.isPresent()) {
       new DamageQuarantine(body.disk, body.folder).clear();
       lacks = Optional.empty();

@@ -196,9 +196,6 @@ public final class LogRecovery {
   }
 
   private Result result(RecoveryPoint recoveryPoint) {
-    if (history.end() < leastEnd) {
-      damaged("it ends at offset %d, but had reached %d".formatted(history.end(), leastEnd));
-    }
     segments.forEach(Segment::closeFile);
     return new Result(segments, leftovers, history, producers, recoveryPoint, scannedBytes);
   }

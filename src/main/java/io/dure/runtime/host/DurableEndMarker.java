@@ -31,6 +31,9 @@ public final class DurableEndMarker {
   /** The last end that was given to the writer. It may not be durable yet. */
   private long written;
 
+  /** The stored end as far as the log still reaches it. Joining an epoch never stores less. */
+  private long kept;
+
   private long period;
 
   /** The newest flush, while it is not durable that there was one. */
@@ -57,6 +60,7 @@ public final class DurableEndMarker {
   DurableEndMarker(PartitionLog log, long end, EndWriter writer, Consumer<FlushTicket> flushed) {
     this.log = log;
     this.written = end;
+    this.kept = end;
     this.writer = writer;
     this.flushed = flushed;
   }
@@ -73,8 +77,22 @@ public final class DurableEndMarker {
     if (log.endOffset() == 0) {
       waiting = Optional.empty(); // its records were cut
     }
-    written = waiting.isPresent() ? Math.max(1, end) : end;
+    written = Math.max(kept, waiting.isPresent() ? Math.max(1, end) : end);
+    kept = written;
     return written;
+  }
+
+  /** The log ends at {@code end} now, after recovery, a truncation or a reset. */
+  public void endsAt(long end) {
+    kept = Math.min(kept, end);
+  }
+
+  /** Marks a log as incomplete if it ends before the end that was stored for it. */
+  public static void compare(PartitionLog log, long storedEnd) {
+    if (log.endOffset() < storedEnd) {
+      log.markIncomplete(
+          "it ends at offset %d, but had reached %d".formatted(log.endOffset(), storedEnd));
+    }
   }
 
   /**
@@ -166,6 +184,7 @@ public final class DurableEndMarker {
   public void write(long end) {
     if (written > 0 && end > written) {
       written = end;
+      kept = end;
       writer.write(end, () -> {});
     }
   }

@@ -95,6 +95,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     previousIncarnations.onSnapshot(stored.snapshot());
     this.rememberedVoters = image().voters();
     this.durableEnd = new DurableEndMarker(PartitionId.METADATA, log, context, this::onFlushed);
+    durableEnd.endsAt(log.endOffset());
     this.groupCommitLog =
         new GroupCommitLog(
             context,
@@ -371,7 +372,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     boolean before = quorum.replica().durable().isIncomplete();
     on(new QuorumEvent.Persisted(state));
     if (!closed && before && !quorum.replica().durable().isIncomplete()) {
-      groupCommitLog.log().isComplete();
+      groupCommitLog.log().markComplete();
       completeness.becameComplete();
     }
   }
@@ -416,6 +417,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
 
   public void close(Runnable then) {
     closed = true;
+    durableEnd.write(quorum.replica().committedDurableEnd());
     snapshotter.close();
     controller.depose();
     controller.onCut(0);

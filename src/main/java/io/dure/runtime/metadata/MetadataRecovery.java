@@ -14,6 +14,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.quorum.QuorumState;
+import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.ReplicaStates;
 import java.util.ArrayList;
@@ -99,6 +100,7 @@ public final class MetadataRecovery {
             states.leastEnd(PartitionId.METADATA),
             states.quorum().epoch());
     try {
+      DurableEndMarker.compare(log, states.leastEnd(PartitionId.METADATA));
       return look(log, states.quorum(), snapshots(disk), founders);
     } finally {
       log.close();
@@ -161,7 +163,7 @@ public final class MetadataRecovery {
         ImageSnapshot.write(image));
     int epoch = Math.max(state.epoch(), log.history().lastEpoch()) + EPOCHS_SKIPPED;
     log.resetTo(image.endOffset());
-    log.isComplete(); // the other copies are lost, so nothing is missing any more
+    log.markComplete(); // the other copies are lost, so nothing is missing any more
     states.persist(
         new QuorumState(epoch, Math.max(-1, state.joinedEpoch()), Optional.empty()),
         Runnable::run,

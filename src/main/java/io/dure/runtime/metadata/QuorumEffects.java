@@ -89,10 +89,12 @@ final class QuorumEffects {
     switch (effect) {
       case ReplicaEffect.Truncate e -> {
         groupCommitLog.truncateTo(e.end());
+        durableEnd.endsAt(e.end());
         controller.onCut(e.end());
       }
       case ReplicaEffect.Reset e -> {
         groupCommitLog.resetTo(e.start(), e.producers());
+        durableEnd.endsAt(e.start());
         controller.onCut(0);
       }
       case ReplicaEffect.Append e -> groupCommitLog.append(e.records());

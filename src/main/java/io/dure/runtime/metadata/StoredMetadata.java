@@ -7,6 +7,7 @@ import io.dure.log.PartitionLog;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.quorum.VoterSets;
+import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.StrayFolders;
@@ -57,12 +58,15 @@ record StoredMetadata(PartitionLog log, ClusterImage snapshot, VoterSets voters)
   }
 
   private static PartitionLog openLog(LoopContext context, long leastEnd) {
-    return PartitionLog.open(
-        context.disk(),
-        PartitionFolders.METADATA,
-        LogSettings.DEFAULT,
-        leastEnd,
-        context.states().quorum().epoch());
+    PartitionLog log =
+        PartitionLog.open(
+            context.disk(),
+            PartitionFolders.METADATA,
+            LogSettings.DEFAULT,
+            leastEnd,
+            context.states().quorum().epoch());
+    DurableEndMarker.compare(log, leastEnd);
+    return log;
   }
 
   private static void mark(LoopContext context) {

@@ -64,12 +64,11 @@ final class EarlyAcknowledgements implements FlushDelay {
   }
 
   /**
-   * Whether the memory that the mark names is lost, with records that the journal does not have. If
-   * it has them, they are appended.
+   * Whether acknowledged records may be missing. The page cache may have been lost without a
+   * reboot, so the journal is replayed after every unclean stop.
    */
   private boolean isLost(UnflushedMark found) {
-    return !found.memory().equals(context.disk().bootId())
-        && (found.journal().isEmpty() || !journaled(0).replay(found.journal().getAsLong()));
+    return found.journal().isEmpty() || !journaled(0).replay(found.journal().getAsLong());
   }
 
   private JournaledAppends journaled(long from) {
@@ -135,6 +134,11 @@ final class EarlyAcknowledgements implements FlushDelay {
     } else if (mark.isWritable() && mark.get().isEmpty() && context.journal().isOpen()) {
       mark.write(new UnflushedMark(memory, OptionalLong.of(context.journal().newMark())));
     }
+  }
+
+  /** Whether records may count as held that are only in memory. */
+  boolean isMemory() {
+    return mark.get().isPresent() && !isJournal();
   }
 
   private boolean isJournal() {

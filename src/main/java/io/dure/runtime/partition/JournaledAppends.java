@@ -66,7 +66,7 @@ final class JournaledAppends {
    * may be missing.
    */
   boolean replay(long mark) {
-    Optional<Stream<ByteBuffer>> found = context.journal().recovered(id, mark);
+    Optional<Stream<ByteBuffer>> found = context.journal().recovered(id, mark, log().endOffset());
     if (found.isEmpty() || log().lacks().isPresent()) {
       return false;
     }

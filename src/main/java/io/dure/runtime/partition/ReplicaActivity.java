@@ -76,7 +76,6 @@ final class ReplicaActivity {
       try {
         host.log().releaseIdleResources();
         host.onResting();
-        context.states().held(host.id(), host.committedDurableEnd(), context.loop(), () -> {});
       } catch (DiskException e) {
         host.diskFailed(e);
       }

@@ -56,9 +56,13 @@ final class ReplicaEffects {
     switch (effect) {
       case ReplicaEffect.Truncate e -> {
         groupCommitLog.truncateTo(e.end());
+        durableEnd.endsAt(e.end());
         groupCommitLog.log().producers().committedTo(partition.highWatermark());
       }
-      case ReplicaEffect.Reset e -> groupCommitLog.resetTo(e.start(), e.producers());
+      case ReplicaEffect.Reset e -> {
+        groupCommitLog.resetTo(e.start(), e.producers());
+        durableEnd.endsAt(e.start());
+      }
       case ReplicaEffect.Append e -> {
         groupCommitLog.append(e.records());
         host.load().took(e.records().sizeBytes());

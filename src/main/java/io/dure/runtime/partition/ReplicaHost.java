@@ -75,6 +75,8 @@ public final class ReplicaHost {
     this.groupCommitLog = new GroupCommitLog(context, folder, log, durableEnd::flushed, this::fail);
     this.early = new EarlyAcknowledgements(this, context, groupCommitLog, durableEnd);
     groupCommitLog.delayFlushes(early);
+    DurableEndMarker.compare(log, context.states().leastEnd(id));
+    durableEnd.endsAt(log.endOffset());
     this.replica =
         new Replica(
             context.settings().self(),
@@ -344,14 +346,17 @@ public final class ReplicaHost {
     on(new ReplicaEvent.Flushed(generation, end));
   }
 
-  /** Everything before it is flushed here and committed. */
+  /** Everything before it is committed, and durable here in the log or in the journal. */
   long committedDurableEnd() {
-    return Math.min(replica.committedDurableEnd(), log().flushedEnd());
+    return log().settings().acknowledgesUnflushed() || early.isMemory()
+        ? Math.min(replica.committedDurableEnd(), log().flushedEnd())
+        : replica.committedDurableEnd();
   }
 
   /** The log was idle for long, and is flushed. */
   void onResting() {
     early.resting();
+    durableEnd.write(committedDurableEnd());
     replica.rest(history());
   }
 
@@ -361,7 +366,7 @@ public final class ReplicaHost {
     on(new ReplicaEvent.Persisted(state));
     start.onFlushed();
     if (!closed && before && !replica.durable().isIncomplete()) {
-      groupCommitLog.log().isComplete();
+      groupCommitLog.log().markComplete();
       early.complete();
       completeness().becameComplete();
     }
@@ -536,6 +541,9 @@ public final class ReplicaHost {
 
   /** Closes the replica and its log, then runs {@code then}. Waiting requests are answered. */
   void close(Runnable then) {
+    if (!closed) {
+      durableEnd.write(committedDurableEnd());
+    }
     closed = true;
     endLeadership();
     groupCommitLog.close(then);

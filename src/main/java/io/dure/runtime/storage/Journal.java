@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes small appends of many logs durable with one flush: it keeps a second copy of the newest
- * records until their logs are flushed. It is read only after the machine has lost its memory.
+ * records until their logs are flushed. It is replayed after every unclean stop.
  *
  * <p>A log may rely on the journal while a durable {@link UnflushedMark} in its folder says so. The
  * mark has a number of its own, and only entries with this number count. So a log that is cut takes
@@ -98,11 +98,11 @@ public final class Journal {
   }
 
   /**
-   * The batches that were written with a mark in a former memory of the machine, in their order,
-   * each read when it is wanted. Empty if some of them may be missing.
+   * The entries that earlier processes wrote with a mark and that end after {@code logEnd}, in
+   * order, each read on demand. Empty if some of them may be missing.
    */
-  public Optional<Stream<ByteBuffer>> recovered(PartitionId partition, long mark) {
-    return recovery.batches(partition, mark);
+  public Optional<Stream<ByteBuffer>> recovered(PartitionId partition, long mark, long logEnd) {
+    return recovery.batches(partition, mark, logEnd);
   }
 
   // ---- marks ----
@@ -137,12 +137,13 @@ public final class Journal {
 
   /** Everything before {@code end} is flushed in the partition's log. */
   public void flushed(PartitionId partition, long end) {
+    recovery.forget(partition); // its file may be reused from now on
     release(file -> file.flushed(partition, end));
   }
 
   /** The partition's log does not rely on the journal any more, and has no mark. */
   public void forget(PartitionId partition) {
-    forgetIf(partition::equals);
+    flushed(partition, Long.MAX_VALUE);
   }
 
   /** As {@link #forget}, for all partitions that are {@code gone}. */

@@ -29,9 +29,10 @@ final class JournalRecovery {
   private final List<JournalFile> files = new ArrayList<>();
 
   /** Where an entry stands. Its batches are read when its log is opened, as there may be many. */
-  private record Place(JournalFile file, long group, long groupAt, long mark, int at, int bytes) {}
+  private record Place(
+      JournalFile file, long group, long groupAt, long mark, long end, int at, int bytes) {}
 
-  /** What was written in a former memory of the machine. */
+  /** The entries that earlier processes wrote. */
   private final Map<PartitionId, List<Place>> places = new ConcurrentHashMap<>();
 
   private final int newest;
@@ -72,8 +73,8 @@ final class JournalRecovery {
             .findFirst();
     relying.ifPresent(folder ->
         LOG.error(
-            "the journal is missing, but {} relies on it: if the machine has lost its memory, such"
-                + " replicas count for nothing until they are copied again",
+            "the journal is missing, but {} relies on it; such replicas are incomplete until they"
+                + " have caught up",
             folder));
     return relying.isPresent();
   }
@@ -85,11 +86,8 @@ final class JournalRecovery {
             JournalFile.read(
                 disk.openForBlocks(name),
                 fileBytes,
-                (file, at, group) -> {
-                  if (!group.memory().equals(disk.bootId())) {
-                    group.entries().forEach(entry -> add(file, at, group.number(), entry));
-                  }
-                }));
+                (file, at, group) ->
+                    group.entries().forEach(entry -> add(file, at, group.number(), entry))));
       }
     }
     files.sort(Comparator.comparingInt(JournalFile::number));
@@ -99,7 +97,7 @@ final class JournalRecovery {
     int bytes = entry.batches().getFirst().remaining();
     places
         .computeIfAbsent(entry.partition(), _ -> new ArrayList<>())
-        .add(new Place(file, group, groupAt, entry.mark(), entry.at(), bytes));
+        .add(new Place(file, group, groupAt, entry.mark(), entry.end(), entry.at(), bytes));
   }
 
   /**
@@ -116,8 +114,8 @@ final class JournalRecovery {
       boolean goesOn = number == last.number() || (number == last.number() - 1 && !last.isUsed());
       if (file == null || file.damaged() || !(goesOn || file.ended())) {
         LOG.error(
-            "file {} of the journal is damaged or missing: if the machine has lost its memory,"
-                + " replicas that relied on it count for nothing until they are copied again",
+            "file {} of the journal is damaged or missing; replicas that rely on the journal are"
+                + " incomplete until they have caught up",
             number);
         return OptionalInt.of(number);
       }
@@ -140,19 +138,21 @@ final class JournalRecovery {
     return damaged;
   }
 
-  /**
-   * The batches that were written with a mark in a former memory of the machine, in their order,
-   * each read when it is wanted. Empty if some of them may be missing.
-   */
-  Optional<Stream<ByteBuffer>> batches(PartitionId partition, long mark) {
+  /** See {@link Journal#recovered}. */
+  Optional<Stream<ByteBuffer>> batches(PartitionId partition, long mark, long logEnd) {
     if (damaged || JournalGroup.fileOf(mark) > newest) {
       return Optional.empty();
     }
     return Optional.of(
         places.getOrDefault(partition, List.of()).stream()
-            .filter(place -> place.mark() == mark)
+            .filter(place -> place.mark() == mark && place.end() > logEnd)
             .sorted(Comparator.comparingLong(Place::group))
             .map(place -> place.file().batches(place.groupAt(), place.at(), place.bytes())));
+  }
+
+  /** Frees the memory for a partition whose log is flushed or gone. */
+  void forget(PartitionId partition) {
+    places.remove(partition);
   }
 
   /** Frees the memory for partitions that need it no longer. */

@@ -9,6 +9,7 @@ import io.dure.log.PartitionLog;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
+import io.dure.runtime.host.DurableEndMarker;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;
@@ -64,7 +65,7 @@ class DamagedLogTest {
     log = PartitionLog.open(disk, FOLDER, SMALL);
     assertThat(log.endOffset()).isEqualTo(3);
     assertThat(log.lacks()).isPresent();
-    log.isComplete();
+    log.markComplete();
     log.close();
 
     assertThat(PartitionLog.open(disk, FOLDER, SMALL).lacks()).isEmpty();
@@ -418,8 +419,11 @@ class DamagedLogTest {
   }
 
   @Test
-  void aLogThatEndsBeforeWhatOthersRememberIsIncomplete() {
-    assertThat(PartitionLog.open(disk, FOLDER, SMALL, 1, -1).lacks()).isPresent();
+  void incompleteMarkSurvivesPowerCut() {
+    PartitionLog.open(disk, FOLDER, SMALL).markIncomplete("too short");
+    disk.crash();
+
+    assertThat(PartitionLog.open(disk, FOLDER, SMALL).lacks()).contains("too short");
   }
 
   /** One file is damaged in one way, after a stop of any kind. */
@@ -451,6 +455,7 @@ class DamagedLogTest {
 
     log = PartitionLog.open(random, FOLDER, settings, 30, -1);
 
+    DurableEndMarker.compare(log, 30);
     assertThat(log.endOffset() == 30 || log.lacks().isPresent()).as("damaged: " + file).isTrue();
     for (int i = 0; i < log.endOffset(); i++) {
       byte[] found;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.settings.JournalSettings;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -17,7 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The folder of one partition is put back from a copy while no broker runs that could know more.
  */
 class OlderFolderTest {
-  private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
+  /** The journal would restore the records that the older directory lacks. */
+  private static final JournalSettings NO_JOURNAL = new JournalSettings(1 << 20, 1_000, 64 << 10);
+
+  private final SimCluster cluster =
+      new SimCluster(5, 3, 1).tuned(node -> node.withJournal(NO_JOURNAL)).startAll();
   private final SimClient client = new SimClient(cluster);
 
   private void commit(PartitionId partition, int count) {

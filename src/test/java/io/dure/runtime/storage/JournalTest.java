@@ -66,7 +66,7 @@ class JournalTest {
 
   private static List<Integer> values(Journal journal, int log, long mark) {
     return journal
-        .recovered(log(log), mark)
+        .recovered(log(log), mark, 0)
         .orElseThrow()
         .map(bytes -> bytes.getInt(bytes.position()))
         .toList();
@@ -113,14 +113,14 @@ class JournalTest {
   }
 
   @Test
-  void aDeadProcessLeavesNothingToBeAppendedAgain() {
+  void entriesAreRecoveredWithoutReboot() {
     var disk = new SimDisk(new SimRng(1));
     var life = new Life(disk);
     life.add(0, 0, 700);
     flushes.runAll();
-    disk.crashProcess();
+    disk.dropCache();
 
-    assertThat(values(Journal.open(disk, flushes, SMALL), 0, life.marks[0])).isEmpty();
+    assertThat(values(Journal.open(disk, flushes, SMALL), 0, life.marks[0])).containsExactly(0);
   }
 
   /** Files are used again, and power is cut at any flush. */
@@ -179,7 +179,7 @@ class JournalTest {
 
     for (int start = 0; start < 3; start++) {
       Journal after = Journal.open(disk, flushes, SMALL);
-      assertThat(after.recovered(log(0), life.marks[0])).as("start %d", start).isEmpty();
+      assertThat(after.recovered(log(0), life.marks[0], 0)).as("start %d", start).isEmpty();
       after.rest();
       flushes.runAll();
       after.close();
@@ -222,7 +222,7 @@ class JournalTest {
         }
       }
       disk.crash();
-      var found = Journal.open(disk, flushes, SMALL).recovered(log(0), life.marks[0]);
+      var found = Journal.open(disk, flushes, SMALL).recovered(log(0), life.marks[0], 0);
       if (found.isPresent()) {
         assertThat(found.get()).as("seed %d", seed).hasSize(life.confirmed.get(0).size());
       } else {

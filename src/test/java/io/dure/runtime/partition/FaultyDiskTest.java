@@ -1,0 +1,229 @@
+package io.dure.runtime.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.runtime.settings.JournalSettings;
+import io.dure.sim.DiskCopy;
+import io.dure.sim.SimClient;
+import io.dure.sim.SimCluster;
+import io.dure.sim.SimDisk;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Whole nodes of which one has a faulty disk. The worst restart order follows: the damaged broker
+ * and a stale one start first, and the only sound broker later.
+ */
+class FaultyDiskTest {
+  private static final NodeId SOUND = new NodeId(1);
+  private static final NodeId DAMAGED = new NodeId(2);
+  private static final NodeId STALE = new NodeId(3);
+  private static final String SEGMENT = "/00000000000000000000.log";
+
+  private final List<String> committed = new ArrayList<>();
+  private SimCluster cluster;
+  private SimClient client;
+  private List<PartitionId> partitions;
+
+  private void start(int nodes, int partitionCount, String durability) {
+    var journal = new JournalSettings(8 << 20, 1, 64 << 10);
+    cluster = new SimCluster(7, nodes, 1).tuned(node -> node.withJournal(journal)).startAll();
+    client = new SimClient(cluster);
+    client.awaitServing();
+    TopicId topic =
+        client.createTopic(
+            "t", partitionCount, nodes, Map.of("durability", Optional.of(durability)));
+    partitions =
+        IntStream.range(0, partitionCount).mapToObj(i -> new PartitionId(topic, i)).toList();
+    commit(5);
+    cluster.runForMs(50);
+  }
+
+  private void commit(int records) {
+    for (int i = 0; i < records; i++) {
+      String value = "v" + committed.size();
+      partitions.forEach(partition -> client.produceUntilCommitted(partition, value));
+      committed.add(value);
+    }
+  }
+
+  private void stopStale() {
+    cluster.kill(STALE);
+    commit(1);
+    cluster.runForMs(3_000);
+  }
+
+  private void killRunning() {
+    cluster.alive().forEach(node -> cluster.kill(node.id()));
+  }
+
+  /** Restores what was flushed, without a reboot. */
+  private void remount(NodeId node) {
+    cluster.disk(node).restore(cluster.disk(node).copy());
+  }
+
+  private void restartInWorstOrder() {
+    cluster.start(DAMAGED);
+    cluster.start(STALE);
+    cluster.runForMs(5_000);
+    cluster.start(SOUND);
+    cluster.runForMs(3_000);
+  }
+
+  private void assertNothingIsLost() {
+    for (PartitionId partition : partitions) {
+      assertThat(client.values(client.awaitLeader(partition), partition)).isEqualTo(committed);
+    }
+  }
+
+  @Test
+  void singleBrokerReplaysJournalAfterRemount() {
+    start(1, 3, "flushed");
+    commit(20);
+    killRunning();
+    remount(SOUND);
+
+    cluster.start(SOUND);
+
+    assertNothingIsLost();
+  }
+
+  @Test
+  void journaledRecordsSurviveRemount() {
+    start(3, 3, "flushed");
+    stopStale();
+    commit(20);
+    killRunning();
+    remount(DAMAGED);
+
+    restartInWorstOrder();
+
+    assertNothingIsLost();
+  }
+
+  @Test
+  void replicaThatAcknowledgedFromMemoryIsIncompleteAfterRemount() {
+    start(3, 3, "replicated");
+    stopStale();
+    commit(20);
+    killRunning();
+    remount(DAMAGED);
+
+    restartInWorstOrder();
+
+    assertNothingIsLost();
+  }
+
+  @Test
+  void storedEndSurvivesJoiningAfterRestart() {
+    start(3, 1, "flushed");
+    cluster.runForMs(3_000);
+    DiskCopy older = cluster.disk(DAMAGED).copy();
+    commit(20);
+    cluster.runForMs(40_000);
+    int epoch = joinedEpoch(DAMAGED);
+    killRunning();
+    cluster.start(SOUND);
+    cluster.start(DAMAGED);
+    cluster.runUntil("a later epoch is joined", 10_000, () -> joinedEpoch(DAMAGED) > epoch);
+    killRunning();
+    restoreDirectory(older, "t-0/");
+
+    restartInWorstOrder();
+
+    assertNothingIsLost();
+  }
+
+  @Test
+  void storedEndSurvivesIdlingWithoutLeader() {
+    start(5, 1, "flushed");
+    partitions = List.of(new PartitionId(client.createTopic("u", 1, 3), 0));
+    commit(20);
+    cluster.runForMs(3_000);
+    List<NodeId> replicas =
+        client.controller().image().partition(partitions.getFirst()).orElseThrow().replicas();
+    NodeId alone = replicas.getFirst();
+    replicas.forEach(cluster::kill);
+    cluster.start(alone);
+    cluster.runForMs(60_000);
+    cluster.kill(alone);
+    truncateLastBatch(cluster.disk(alone), "u-0");
+    cluster.disk(alone).delete("u-0/recovery-checkpoint-0");
+    cluster.disk(alone).delete("u-0/recovery-checkpoint-1");
+
+    cluster.start(alone);
+    cluster.runForMs(5_000);
+
+    assertThat(NodeProbe.isComplete(cluster.node(alone))).isFalse();
+  }
+
+  @Test
+  void journalRestoresTruncatedSegments() {
+    start(3, 3, "flushed");
+    stopStale();
+    commit(5);
+    killRunning();
+    partitions.forEach(each -> truncateLastBatch(cluster.disk(DAMAGED), "t-" + each.index()));
+
+    restartInWorstOrder();
+
+    assertNothingIsLost();
+  }
+
+  /** An event loop flushes 20 journaled logs a second, so most of these are not flushed yet. */
+  @Test
+  void lossOfJournalEndIsDetectedBeforeLogsAreFlushed() {
+    start(3, 150, "flushed");
+    stopStale();
+    DiskCopy older = cluster.disk(DAMAGED).copy();
+    commit(1);
+    cluster.runForMs(3_500);
+    killRunning();
+    remount(DAMAGED);
+    restoreDirectory(older, "journal.");
+
+    restartInWorstOrder();
+
+    assertNothingIsLost();
+  }
+
+  private int joinedEpoch(NodeId node) {
+    var joined = new int[] {-1};
+    NodeProbe.each(
+        cluster.node(node),
+        replica -> {
+          if (replica.partition().equals(partitions.getFirst())) {
+            joined[0] = replica.durablyJoined();
+          }
+        });
+    return joined[0];
+  }
+
+  /** Replaces the damaged broker's files that start with {@code prefix} by their older versions. */
+  private void restoreDirectory(DiskCopy older, String prefix) {
+    DiskCopy now = cluster.disk(DAMAGED).copyWithUnflushed();
+    var files = new TreeMap<>(now.files());
+    files.keySet().removeIf(name -> name.startsWith(prefix));
+    files.putAll(older.files().subMap(prefix, prefix + Character.MAX_VALUE));
+    cluster.disk(DAMAGED).restore(new DiskCopy(files, now.folders()));
+  }
+
+  private static void truncateLastBatch(SimDisk disk, String directory) {
+    ByteBuffer bytes = ByteBuffer.wrap(disk.contents(directory + SEGMENT));
+    int last = 0;
+    for (int at = 0; at + 12 <= bytes.limit() && bytes.getInt(at + 8) > 0; ) {
+      last = at;
+      at += 12 + bytes.getInt(at + 8);
+    }
+    disk.cutShort(directory + SEGMENT, last);
+  }
+}
