@@ -42,6 +42,7 @@ final class NodeFactory {
         config.get(Settings.DISK_RESERVE_BYTES),
         identity.meta().cluster().isEmpty(),
         config.get(Settings.SCRUB_INTERVAL_MS),
+        config.get(Settings.UNCLEAN_RESTART_WAIT_MS),
         JournalSettings.DEFAULT);
   }
 

@@ -278,6 +278,17 @@ final class Settings {
           "Within so long a node reads again all that it stores, and soon after a start what it"
               + " found there,"
               + " to find and mend what its disk has damaged; 0: never.");
+  static final Setting<Long> UNCLEAN_RESTART_WAIT_MS =
+      number(
+          "unclean.restart.wait.ms",
+          "ms",
+          0L,
+          Long.MAX_VALUE / 2,
+          NodeSettings.UNCLEAN_RESTART_WAIT_MS,
+          "How long an election waits for a missing replica if only a bare majority has responded"
+              + " and one of them was restarted after an unclean stop, so that it may have lost"
+              + " acknowledged records. Applies to partitions and to the metadata quorum; 0"
+              + " disables the wait.");
   static final Setting<Boolean> BALANCE =
       flag(
           "balance.enable",
@@ -369,6 +380,7 @@ final class Settings {
           RETENTION_CHECK_MS,
           COMPACTION_CHECK_MS,
           SCRUB_INTERVAL_MS,
+          UNCLEAN_RESTART_WAIT_MS,
           BALANCE,
           BALANCE_GRACE_MS,
           BALANCE_MOVES,

@@ -34,7 +34,7 @@ class ConfigurationPageTest {
         .filteredOn(setting -> !LoginServerSettings.OF_KAFKA.contains(setting))
         .filteredOn(setting -> !TokenServerSettings.OF_KAFKA.contains(setting))
         .filteredOn(setting -> !QuotaServerSettings.OF_KAFKA.contains(setting))
-        .hasSizeLessThanOrEqualTo(63);
+        .hasSizeLessThanOrEqualTo(64);
   }
 
   private static String page() {

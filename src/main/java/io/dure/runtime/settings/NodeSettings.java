@@ -33,6 +33,8 @@ import java.util.function.Consumer;
  * @param founding whether a voter with an empty data folder founds the cluster. Otherwise the
  *     cluster exists, and the voter has lost its data
  * @param scrubEveryMs period in which everything stored is read and verified; 0: never
+ * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
+ *     after an unclean stop; 0: not at all
  * @param journal see {@link JournalSettings}
  */
 public record NodeSettings(
@@ -53,6 +55,7 @@ public record NodeSettings(
     long diskReserveBytes,
     boolean founding,
     long scrubEveryMs,
+    long uncleanRestartWaitMs,
     JournalSettings journal) {
   public NodeSettings {
     voters = List.copyOf(voters);
@@ -71,6 +74,9 @@ public record NodeSettings(
 
   /** A week. */
   public static final long SCRUB_EVERY_MS = 604_800_000;
+
+  /** Long enough for brokers that are restarted together, for example after a power failure. */
+  public static final long UNCLEAN_RESTART_WAIT_MS = 30_000;
 
   /** This takes some milliseconds. */
   public static final int OPENED_AT_ONCE = 50;
@@ -95,6 +101,7 @@ public record NodeSettings(
         -1,
         true,
         SCRUB_EVERY_MS,
+        UNCLEAN_RESTART_WAIT_MS,
         JournalSettings.DEFAULT);
   }
 
@@ -141,6 +148,10 @@ public record NodeSettings(
     return with(draft -> draft.scrubEveryMs = wanted);
   }
 
+  public NodeSettings withUncleanRestartWaitMs(long wanted) {
+    return with(draft -> draft.uncleanRestartWaitMs = wanted);
+  }
+
   public NodeSettings withJournal(JournalSettings wanted) {
     return with(draft -> draft.journal = wanted);
   }
@@ -174,6 +185,7 @@ public record NodeSettings(
     private long diskReserveBytes;
     private boolean founding;
     private long scrubEveryMs;
+    private long uncleanRestartWaitMs;
     private JournalSettings journal;
 
     Draft(NodeSettings of) {
@@ -194,6 +206,7 @@ public record NodeSettings(
       diskReserveBytes = of.diskReserveBytes;
       founding = of.founding;
       scrubEveryMs = of.scrubEveryMs;
+      uncleanRestartWaitMs = of.uncleanRestartWaitMs;
       journal = of.journal;
     }
 
@@ -216,6 +229,7 @@ public record NodeSettings(
           diskReserveBytes,
           founding,
           scrubEveryMs,
+          uncleanRestartWaitMs,
           journal);
     }
   }

@@ -65,6 +65,7 @@ final class Addresses {
         settings.diskReserveBytes(),
         settings.founding(),
         settings.scrubEveryMs(),
+        settings.uncleanRestartWaitMs(),
         settings.journal());
   }
 
