@@ -82,6 +82,11 @@ public final class DurableEndMarker {
     return written;
   }
 
+  /** The stored end, as far as the log still reaches it. */
+  public long stored() {
+    return kept;
+  }
+
   /** The log ends at {@code end} now, after recovery, a truncation or a reset. */
   public void endsAt(long end) {
     kept = Math.min(kept, end);

@@ -22,6 +22,7 @@ import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
+import io.dure.runtime.host.CommittedRecordsGuard;
 import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
@@ -38,6 +39,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs this node's member of the metadata quorum: passes everything that happens to it as events to
@@ -45,6 +48,7 @@ import java.util.function.Consumer;
  * threads.
  */
 public final class MetadataHost implements ControllerHost.MetadataLog {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataHost.class);
   private static final long TICK_MS = 25;
 
   private final LoopContext context;
@@ -235,6 +239,8 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     if (durableEnd.delays(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
       return;
     }
+    CommittedRecordsGuard.violation(message, quorum.replica(), durableEnd.stored())
+        .ifPresent(reason -> LOG.error("changes of the metadata are lost: {}", reason));
     boolean wasComplete = !isIncomplete();
     on(new QuorumEvent.ForReplica(new ReplicaEvent.Received(from, message)));
     if (wasComplete && isIncomplete()) {

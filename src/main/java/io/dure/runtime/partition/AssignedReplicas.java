@@ -379,6 +379,12 @@ final class AssignedReplicas {
     removeAtTurnEnd(host);
   }
 
+  /** The leader lacks committed records of an open replica, which closes itself. */
+  void onCommittedRecordsLost(ReplicaHost host, String reason) {
+    failed.addSetAside(host.id(), host.folder(), reason);
+    removeAtTurnEnd(host);
+  }
+
   /** A caller may be iterating over the replicas. */
   private void removeAtTurnEnd(ReplicaHost host) {
     loopReplicas.ticker().remove(host);

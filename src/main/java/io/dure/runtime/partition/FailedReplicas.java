@@ -62,6 +62,16 @@ final class FailedReplicas {
     failures.put(partition, new Partitions.Failure(partition, folder, reason));
   }
 
+  /** The replica is out of use until its directory is set aside; see {@link #retry}. */
+  void addSetAside(PartitionId partition, String folder, String reason) {
+    LOG.error(
+        "acknowledged records of {} are lost: {}. This broker may hold the last copy, and sets its"
+            + " directory aside; copy it if you need these records",
+        folder,
+        reason);
+    failures.put(partition, new Partitions.Failure(partition, folder, reason));
+  }
+
   /** The replica can be opened, unless it was forgotten meanwhile. */
   void retry(PartitionId partition) {
     if (failures.containsKey(partition)) {

@@ -16,11 +16,13 @@ import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
+import io.dure.runtime.host.CommittedRecordsGuard;
 import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.FenceHandler.FenceRequest;
+import io.dure.runtime.storage.StrayFolders;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -297,7 +299,9 @@ public final class ReplicaHost {
         && !context.diskSpace().acceptsReplication(append.records().sizeBytes())) {
       return;
     }
-    if (closed || durableEnd.delays(message, replica.epoch(), () -> onMessage(from, message))) {
+    if (closed
+        || setsAsideCommittedRecords(message)
+        || durableEnd.delays(message, replica.epoch(), () -> onMessage(from, message))) {
       return;
     }
     boolean wasComplete = !replica.state().isIncomplete();
@@ -529,6 +533,27 @@ public final class ReplicaHost {
     loopReplicas.assigned().onDamaged(this, damage);
     groupCommitLog.recoverFrom(history().end(), String.valueOf(damage.getMessage()));
     close(() -> loopReplicas.failed().retry(id));
+  }
+
+  /**
+   * Keeps the directory for the operator if the leader lacks committed records of this log. The
+   * replica is then opened again, empty and incomplete. A learner is exempt: that is how a replica
+   * returns after an unclean election.
+   */
+  private boolean setsAsideCommittedRecords(ReplicaMessage message) {
+    Optional<String> violation =
+        isLearner()
+            ? Optional.empty()
+            : CommittedRecordsGuard.violation(message, replica, durableEnd.stored());
+    violation.ifPresent(reason -> {
+      loopReplicas.assigned().onCommittedRecordsLost(this, reason);
+      close(() -> {
+        long wallMs = context.clock().plausibleWallMs();
+        StrayFolders.trySetAside(context.disk(), folder(), wallMs, reason);
+        loopReplicas.failed().retry(id);
+      });
+    });
+    return violation.isPresent();
   }
 
   private void endLeadership() {

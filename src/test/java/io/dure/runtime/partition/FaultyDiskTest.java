@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.log.PartitionLog;
+import io.dure.log.settings.LogSettings;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimClient;
@@ -194,6 +196,35 @@ class FaultyDiskTest {
     restartInWorstOrder();
 
     assertNothingIsLost();
+  }
+
+  /**
+   * No replica can detect this fault, and the sound broker returns too late to prevent the loss.
+   */
+  @Test
+  void committedRecordsThatTheLeaderLacksAreSetAside() {
+    start(3, 1, "flushed");
+    stopStale();
+    DiskCopy older = cluster.disk(DAMAGED).copy();
+    int kept = committed.size();
+    commit(5);
+    cluster.runForMs(3_000);
+    killRunning();
+    cluster.disk(DAMAGED).restore(older);
+    cluster.start(DAMAGED);
+    cluster.start(STALE);
+    cluster.runForMs(40_000);
+
+    cluster.start(SOUND);
+    cluster.runForMs(5_000);
+
+    SimDisk disk = cluster.disk(SOUND);
+    List<String> aside = disk.list("").stream().filter(name -> name.endsWith(".stray")).toList();
+    assertThat(aside).hasSize(1);
+    assertThat(PartitionLog.open(disk, aside.getFirst(), LogSettings.DEFAULT).endOffset())
+        .isEqualTo(committed.size());
+    assertThat(NodeProbe.isComplete(cluster.node(SOUND))).isTrue();
+    assertThat(cluster.node(SOUND).describe(partitions.getFirst())).contains(" end " + kept + " ");
   }
 
   private int joinedEpoch(NodeId node) {
