@@ -40,6 +40,23 @@ record ReplicaStateEntry(PartitionId key, int epoch, int joinedEpoch, int votedF
 
   private static final PartitionId SEAL = new PartitionId(NONE, Integer.MIN_VALUE + 2);
 
+  private static final PartitionId WRITE_END = new PartitionId(NONE, Integer.MIN_VALUE + 4);
+  private static final int CLOSED = Integer.MIN_VALUE + 5;
+
+  /** The last entry of an append that began at {@code start}. Earlier releases drop this entry. */
+  static ReplicaStateEntry writeEnd(int start) {
+    return new ReplicaStateEntry(WRITE_END, start, 0, FORGOTTEN);
+  }
+
+  /** The last change of a process that shut down in order. */
+  static ReplicaStateEntry closed(UUID process) {
+    return note(new PartitionId(new TopicId(process), CLOSED), 0);
+  }
+
+  boolean isClosed() {
+    return key.index() == CLOSED;
+  }
+
   /** Says that everything below {@code end} was durable in the partition's log. */
   static ReplicaStateEntry held(PartitionId partition, long end) {
     return note(heldKey(partition), end);
@@ -122,13 +139,26 @@ record ReplicaStateEntry(PartitionId key, int epoch, int joinedEpoch, int votedF
         } else {
           entries.add(entry);
         }
-      } else if (at >= sealed && hasUnwrittenSector(bytes, at)) {
+      } else if (at >= sealed && hasUnwrittenSector(bytes, at) && !hasLaterWrite(bytes, at)) {
         break;
       } else {
         damaged = true;
       }
     }
     return new Contents(entries, damaged || at < sealed);
+  }
+
+  /** Whether an append began after the entry at {@code position}, which was durable by then. */
+  private static boolean hasLaterWrite(ByteBuffer bytes, int position) {
+    for (int at = position + BYTES; at + BYTES <= bytes.limit(); at += BYTES) {
+      if (bytes.getInt(at + CHECKED_BYTES) == crc(bytes, at)) {
+        ReplicaStateEntry entry = decode(bytes, at);
+        if (entry.key().equals(WRITE_END) && entry.epoch() > position) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static boolean hasUnwrittenSector(ByteBuffer bytes, int entry) {

@@ -78,11 +78,10 @@ public final class ReplicaStates {
     this.disk = disk;
     this.flushes = flushes;
     this.process = starting.map(NodeSettings::process);
+    Optional<CleanShutdownMarker> marker = CleanShutdownMarker.read(disk);
     this.stoppedCleanly =
         disk.exists(FILE)
-            ? CleanShutdownMarker.read(disk)
-                .filter(marker -> marker.matches(CleanShutdownMarker.contents(disk, FILE)))
-                .isPresent()
+            ? marker.filter(it -> it.matches(CleanShutdownMarker.contents(disk, FILE))).isPresent()
             : !disk.exists(PartitionFolders.METADATA);
     disk.delete(NEXT_FILE);
     boolean damaged = false;
@@ -93,6 +92,9 @@ public final class ReplicaStates {
         damaged = found.damaged();
       }
     }
+    Optional<ReplicaStateEntry> last = marker.map(it -> ReplicaStateEntry.closed(it.process()));
+    damaged |= last.filter(entry -> !live.containsKey(entry.key())).isPresent();
+    live.values().removeIf(entry -> entry.isClosed() && !last.equals(Optional.of(entry)));
     if (damaged) {
       LOG.error(
           "{} is damaged: what the replicas of this node had promised is not known any more; they"
@@ -423,8 +425,9 @@ public final class ReplicaStates {
       old.close();
       return;
     }
-    ByteBuffer bytes = ByteBuffer.allocate(countOf(written) * ReplicaStateEntry.BYTES);
+    ByteBuffer bytes = ByteBuffer.allocate((countOf(written) + 1) * ReplicaStateEntry.BYTES);
     written.forEach(change -> change.entries().forEach(entry -> entry.encode(bytes)));
+    ReplicaStateEntry.writeEnd(Math.toIntExact(end)).encode(bytes);
     bytes.flip();
     int size = bytes.remaining();
     fillTo(end + size);
@@ -500,6 +503,7 @@ public final class ReplicaStates {
    * {@code owner} when both are durable. To be called after all logs are closed.
    */
   public void close(Executor owner, Runnable done) {
+    process.ifPresent(id -> add(List.of(ReplicaStateEntry.closed(id)), Runnable::run, () -> {}));
     closeAndThen(() -> flushes.submitFirst(this::finish, owner, done));
   }
 
