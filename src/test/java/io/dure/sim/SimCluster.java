@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -19,6 +20,8 @@ import java.util.function.Predicate;
  * messages in order until they break. No fault happens by itself: tests inject them.
  */
 public final class SimCluster {
+  private static final long HAND_OVER_MS = 2_000;
+
   private record Link(NodeId from, NodeId to) {}
 
   private final SimScheduler scheduler = new SimScheduler();
@@ -98,8 +101,15 @@ public final class SimCluster {
     return disks.computeIfAbsent(id, _ -> new SimDisk(rng.split()));
   }
 
+  /** Sets the disk of a node that is not running. */
+  public void attach(NodeId id, SimDisk disk) {
+    disks.put(id, disk);
+  }
+
+  /** As in production, the handshake tells a node if its data directory is outdated. */
   private void connect(SimNode from, SimNode to) {
     if (!from.isDead() && !to.isDead() && !cuts.contains(new Link(from.id(), to.id()))) {
+      to.node().missingLife(from.id(), from.node().lives()).ifPresent(from.node()::livedOn);
       from.node().peerConnected(to.id());
     }
   }
@@ -132,6 +142,15 @@ public final class SimCluster {
   public void kill(NodeId id) {
     end(id);
     disk(id).crashProcess();
+  }
+
+  /** Stops the process as SIGTERM does: it hands over its leaderships and closes its files. */
+  public void stop(NodeId id) {
+    Node node = node(id);
+    var closed = new AtomicBoolean();
+    node.handOver(HAND_OVER_MS, () -> node.close(() -> closed.set(true)));
+    runUntil(id + " has stopped", 2 * HAND_OVER_MS, closed::get);
+    kill(id);
   }
 
   /** Cuts the power of the machine. Writes that were not flushed may be lost. */

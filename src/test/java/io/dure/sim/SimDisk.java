@@ -11,12 +11,14 @@ import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A simulated disk that guarantees no more than a real one. Writes that were not flushed survive a
@@ -29,7 +31,7 @@ import java.util.function.Predicate;
  * process that had it is gone.
  */
 public final class SimDisk implements Disk {
-  static final int SECTOR_BYTES = 512;
+  public static final int SECTOR_BYTES = 512;
 
   private final Rng rng;
   private TreeMap<String, SimInode> files = new TreeMap<>();
@@ -52,6 +54,28 @@ public final class SimDisk implements Disk {
     this.rng = rng;
     folders.add("");
     durableFolders.add("");
+  }
+
+  /**
+   * Returns an independent disk with the same flushed and unflushed content and the same boot id.
+   * Injected write and flush failures are not copied. Does not change this disk.
+   */
+  public SimDisk fork(Rng forkRng) {
+    var fork = new SimDisk(forkRng);
+    var inodes = new IdentityHashMap<SimInode, SimInode>();
+    UnaryOperator<SimInode> forked = inode -> inodes.computeIfAbsent(inode, SimInode::fork);
+    files.forEach((name, inode) -> fork.files.put(name, forked.apply(inode)));
+    durableFiles.forEach((name, inode) -> fork.durableFiles.put(name, forked.apply(inode)));
+    fork.folders.addAll(folders);
+    fork.durableFolders.addAll(durableFolders);
+    for (NameChange change : pending) {
+      fork.pending.add(
+          change instanceof NameChange.Linked(String folder, String name, SimInode inode)
+              ? new NameChange.Linked(folder, name, forked.apply(inode))
+              : change);
+    }
+    fork.powerCuts = powerCuts;
+    return fork;
   }
 
   // ---- faults ----

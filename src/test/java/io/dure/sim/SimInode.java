@@ -40,6 +40,20 @@ final class SimInode {
     flushedSize = bytes.length;
   }
 
+  /** Returns an independent file in the same state. */
+  SimInode fork() {
+    var fork = new SimInode();
+    fork.written = written.clone();
+    fork.size = size;
+    fork.flushed = flushed.clone();
+    fork.flushedSize = flushedSize;
+    fork.dirty.or(dirty);
+    fork.failed.or(failed);
+    fork.unreadable.or(unreadable);
+    fork.worn.or(worn);
+    return fork;
+  }
+
   long size() {
     return size;
   }

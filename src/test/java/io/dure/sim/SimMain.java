@@ -4,6 +4,7 @@ import io.dure.sim.Simulation.Figures;
 import io.dure.sim.compaction.CompactionSimulation;
 import io.dure.sim.core.CoreSimulation;
 import io.dure.sim.node.NodeSimulation;
+import io.dure.sim.sweep.SweepMain;
 import io.dure.sim.txn.TxnSimulation;
 import java.io.PrintStream;
 import java.util.ArrayDeque;
@@ -14,7 +15,8 @@ import java.util.List;
  * Entry point of {@code ./dev sim}. {@code --seeds N [--from S]} runs N seeds of every simulation;
  * {@code --level cores}, {@code nodes}, {@code txn} or {@code compaction} selects those of one
  * level, {@code --only NAME} a single one. {@code --seed S} repeats one seed with its trace. {@code
- * --sabotage} runs {@link SabotageMain} with the other options. Exit status 1 on a violation.
+ * --sabotage} runs {@link SabotageMain} with the other options, {@code --sweep} runs {@link
+ * SweepMain}. Exit status 1 on a violation.
  */
 public final class SimMain {
   private static final int LAST_STEPS = 30;
@@ -25,10 +27,13 @@ public final class SimMain {
   private SimMain() {}
 
   public static void main(String[] args) throws Exception {
+    List<String> options = new ArrayList<>(List.of(args));
+    if (options.remove("--sweep")) {
+      SweepMain.main(options.toArray(String[]::new));
+    }
     if (System.getProperty("dure.test.log") == null) {
       System.setProperty("dure.test.log", "OFF"); // the nodes log every fault
     }
-    List<String> options = new ArrayList<>(List.of(args));
     if (options.remove("--sabotage")) {
       SabotageMain.main(options.toArray(String[]::new));
     }

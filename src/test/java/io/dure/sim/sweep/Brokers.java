@@ -1,0 +1,238 @@
+package io.dure.sim.sweep;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.controller.Command;
+import io.dure.controller.CommandResult;
+import io.dure.log.format.TxnMarker;
+import io.dure.log.producer.VerificationGuard;
+import io.dure.metadata.PartitionImage;
+import io.dure.runtime.partition.NodeProbe;
+import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.partition.Partitions.Isolation;
+import io.dure.runtime.partition.Partitions.Locate;
+import io.dure.runtime.partition.Partitions.LocateOutcome;
+import io.dure.runtime.settings.JournalSettings;
+import io.dure.sim.SimClient;
+import io.dure.sim.SimCluster;
+import io.dure.sim.SimNode;
+import io.dure.sim.Trace;
+import io.dure.sim.Violation;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The three brokers of a history or a case, and the requests that the sweep sends to them. */
+final class Brokers {
+  /** Has every acknowledged record, and returns last. */
+  static final NodeId SOUND = new NodeId(1);
+
+  /** Has every acknowledged record until a fault is applied to its disk. */
+  static final NodeId VICTIM = new NodeId(2);
+
+  /** Stops early and lacks the newest records. */
+  static final NodeId STALE = new NodeId(3);
+
+  static final List<NodeId> ALL = List.of(SOUND, VICTIM, STALE);
+  static final String TOPIC = "t";
+  static final TopicId TOPIC_ID = new TopicId(new UUID(1, 1));
+  static final List<PartitionId> PARTITIONS =
+      List.of(new PartitionId(TOPIC_ID, 0), new PartitionId(TOPIC_ID, 1));
+
+  /** Small files that are soon reused. Batches of more than 200 bytes bypass the journal. */
+  private static final JournalSettings JOURNAL = new JournalSettings(48 << 10, 1, 400);
+
+  private static final long WALL_CLOCK_BASE_MS = 1_700_000_000_000L;
+  private static final long PROGRESS_MS = 20_000;
+  private static final long APPEND_TIMEOUT_MS = 300;
+  private static final long POLL_MS = 20;
+
+  private final SimCluster cluster;
+  private final Trace trace;
+  private final boolean traced;
+  private final Map<String, String> tracedStates = new HashMap<>();
+
+  Brokers(long seed, Trace.Sink sink) {
+    this.cluster = new SimCluster(seed, ALL.size(), 1);
+    this.trace = new Trace(cluster.scheduler(), sink);
+    this.traced = sink != Trace.NOBODY;
+  }
+
+  /** Sets the settings of the brokers that start from now on. */
+  void configure(SimNode.Tuning tuning) {
+    cluster.tuned(settings ->
+        tuning.apply(
+            settings
+                .withJournal(JOURNAL)
+                .withSnapshotRecords(20)
+                .withCompactionCheckMs(200)
+                .withScrubEveryMs(6_000)));
+  }
+
+  SimCluster cluster() {
+    return cluster;
+  }
+
+  long nowMs() {
+    return cluster.scheduler().nowMs();
+  }
+
+  long wallMs() {
+    return WALL_CLOCK_BASE_MS + nowMs();
+  }
+
+  List<NodeId> running() {
+    return cluster.alive().stream().map(SimNode::id).toList();
+  }
+
+  /** Starts a broker. It is a violation if the broker stops by itself. */
+  void start(NodeId id) {
+    say(id + " starts");
+    SimNode node = cluster.start(id);
+    node.observed(traced ? () -> traceReplicas(node) : () -> {});
+    node.onFatal(() -> {
+      throw new Violation(id + " stopped: " + node.fatal().orElseThrow());
+    });
+  }
+
+  void kill(NodeId id) {
+    say(id + " is killed");
+    cluster.kill(id);
+  }
+
+  void stop(NodeId id) {
+    say(id + " is stopped");
+    cluster.stop(id);
+  }
+
+  void say(String what) {
+    trace.say("sweep", () -> what);
+  }
+
+  private void traceReplicas(SimNode node) {
+    String name = "n" + node.id().value();
+    NodeProbe.each(
+        node.node(),
+        replica -> {
+          String state =
+              "%s: epoch %d, joined %d, end %d, committed %d%s"
+                  .formatted(
+                      replica.folder(),
+                      replica.epoch(),
+                      replica.joinedEpoch(),
+                      replica.log().endOffset(),
+                      replica.highWatermark(),
+                      replica.ledEpoch() < 0 ? "" : ", leader");
+          if (!state.equals(tracedStates.put(name + replica.folder(), state))) {
+            trace.say(name, () -> state);
+          }
+        });
+  }
+
+  /** Runs the cluster until the condition holds. It is a violation if that takes too long. */
+  void await(String what, BooleanSupplier condition) {
+    long deadlineMs = nowMs() + PROGRESS_MS;
+    for (long pauseMs = 1; !condition.getAsBoolean(); pauseMs = Math.min(2 * pauseMs, 200)) {
+      if (nowMs() > deadlineMs) {
+        throw new Violation("no progress within %d ms: %s".formatted(PROGRESS_MS, what));
+      }
+      cluster.runForMs(pauseMs);
+    }
+  }
+
+  /** Sends a request and runs the cluster until the response arrives. */
+  <T> T call(Consumer<Consumer<T>> request) {
+    var response = new SimClient.Pending<T>();
+    request.accept(response);
+    cluster.runUntil("a response", PROGRESS_MS, response::isThere);
+    return response.get();
+  }
+
+  /** Sends a command to the controller until one has committed it. */
+  void command(Command command) {
+    await(
+        "a controller commits " + command,
+        () ->
+            running().stream()
+                .map(cluster::node)
+                .filter(node -> node.metadata().controllerHere())
+                .anyMatch(node ->
+                    this.<Optional<CommandResult>>call(
+                            done -> node.command(command, Runnable::run, done))
+                        .isPresent()));
+  }
+
+  Partitions partitions(NodeId broker) {
+    return cluster.node(broker).partitions();
+  }
+
+  LocateOutcome locate(NodeId broker, PartitionId partition, Locate what) {
+    return call(done -> partitions(broker).locate(partition, what, -1, Runnable::run, done));
+  }
+
+  /** Whether the broker leads the partition and accepts requests for it. */
+  boolean leads(NodeId broker, PartitionId partition) {
+    Optional<NodeId> appointed =
+        cluster.node(broker).image().partition(partition).flatMap(PartitionImage::leader);
+    return appointed.equals(Optional.of(broker))
+        && locate(broker, partition, new Locate.Latest(Isolation.READ_UNCOMMITTED))
+            instanceof LocateOutcome.Found;
+  }
+
+  Optional<NodeId> leader(PartitionId partition) {
+    return running().stream().filter(broker -> leads(broker, partition)).findFirst();
+  }
+
+  AppendOutcome append(
+      NodeId broker, PartitionId partition, ByteBuffer batch, VerificationGuard guard) {
+    ByteBuffer copy = ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+    return call(done ->
+        partitions(broker).append(partition, copy, -1, guard, deadlineMs(), Runnable::run, done));
+  }
+
+  AppendOutcome appendMarker(NodeId broker, PartitionId partition, TxnMarker marker) {
+    return call(done ->
+        partitions(broker).appendMarker(partition, marker, deadlineMs(), Runnable::run, done));
+  }
+
+  private long deadlineMs() {
+    return nowMs() + APPEND_TIMEOUT_MS;
+  }
+
+  /** Waits until all running brokers serve and all their replicas are complete. */
+  void awaitComplete() {
+    await(
+        "all brokers serve and all replicas are complete",
+        () ->
+            running().stream()
+                .map(cluster::node)
+                .allMatch(node ->
+                    node.isServing() && !NodeProbe.hasFailed(node) && NodeProbe.isComplete(node)));
+  }
+
+  /** Waits until the broker, which must be the preferred leader, leads the partition. */
+  void electPreferred(NodeId broker, PartitionId partition) {
+    var only = List.of(new Command.PartitionRef(TOPIC, partition.index()));
+    await(
+        broker + " leads " + name(partition),
+        () -> {
+          if (!leads(broker, partition)) {
+            command(new Command.ElectLeaders(false, Optional.of(only)));
+            cluster.runForMs(POLL_MS);
+          }
+          return leads(broker, partition);
+        });
+  }
+
+  /** The name of the partition, which is also that of its directory. */
+  static String name(PartitionId partition) {
+    return TOPIC + "-" + partition.index();
+  }
+}

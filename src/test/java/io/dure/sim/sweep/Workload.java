@@ -1,0 +1,86 @@
+package io.dure.sim.sweep;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The topic of a history and what its producers write. */
+enum Workload {
+  /** Small batches, which are acknowledged from the journal. */
+  JOURNALED(Map.of()),
+
+  /** Large batches, which bypass the journal and are flushed in the log. */
+  FLUSHED(Map.of("internal.segment.bytes", "1500")),
+
+  /** Batches that are acknowledged from the page cache. */
+  REPLICATED(Map.of("durability", "replicated")),
+
+  /** Committed and aborted transactions, of which one is always open. */
+  TRANSACTIONS(Map.of()),
+
+  /** Overwritten and deleted keys and aborted transactions, which compaction removes. */
+  COMPACTION(
+      Map.of(
+          "cleanup.policy", "compact",
+          "min.cleanable.dirty.ratio", "0.01",
+          "delete.retention.ms", "1000"));
+
+  /** The idempotent producer. */
+  private static final long PRODUCER = 10;
+
+  private static final long TRANSACTIONAL_PRODUCER = 20;
+  private static final int LARGE_VALUE_BYTES = 270;
+
+  private final Map<String, String> configs;
+
+  Workload(Map<String, String> configs) {
+    this.configs = configs;
+  }
+
+  /** Segments and index intervals are so small that each log has several of them. */
+  Map<String, Optional<String>> topicConfigs() {
+    var all = new TreeMap<String, Optional<String>>();
+    all.put("internal.segment.bytes", Optional.of("700"));
+    all.put("index.interval.bytes", Optional.of("200"));
+    configs.forEach((key, value) -> all.put(key, Optional.of(value)));
+    return all;
+  }
+
+  /** Whether the journal has a copy of each record until the log is flushed. */
+  boolean isJournaled() {
+    return this != FLUSHED && this != REPLICATED;
+  }
+
+  /** Writes one round of records. Rounds are numbered from 0. */
+  void write(PartitionWriter writer, int round) {
+    String value = "v" + round;
+    switch (this) {
+      case JOURNALED, REPLICATED -> {
+        writer.write(PRODUCER, "a", value + ".".repeat(40));
+        writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(20));
+      }
+      case FLUSHED -> {
+        writer.write(PRODUCER, "a", value + ".".repeat(LARGE_VALUE_BYTES));
+        writer.write(PRODUCER, List.of("b", "c"), value + ".".repeat(LARGE_VALUE_BYTES / 2));
+      }
+      case TRANSACTIONS -> {
+        // Each transaction spans a round, and so elections, restarts and the end of the history.
+        writer.writeInTransaction(TRANSACTIONAL_PRODUCER + round % 2, "a", value);
+        if (round > 0) {
+          writer.endTransaction(TRANSACTIONAL_PRODUCER + (round - 1) % 2, round % 3 == 0);
+        }
+        writer.write(PRODUCER, "b", value);
+      }
+      case COMPACTION -> {
+        writer.write(PRODUCER, List.of("overwritten", "key" + round), value);
+        if (round % 2 == 0) {
+          writer.writeInTransaction(TRANSACTIONAL_PRODUCER, "aborted" + round, value);
+        } else {
+          writer.endTransaction(TRANSACTIONAL_PRODUCER, false);
+          writer.delete(PRODUCER, "key" + (round - 1));
+        }
+      }
+    }
+  }
+}
