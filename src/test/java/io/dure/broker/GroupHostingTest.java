@@ -129,6 +129,22 @@ class GroupHostingTest {
   }
 
   @Test
+  void replacedCoordinatorDoesNotRejectMemberThatItDoesNotKnow() {
+    groups.opened(partition, 5, log);
+    loop.turn();
+    var heartbeat = new GroupCommand.Heartbeat(GROUP, MemberRef.dynamic("member"), 3);
+
+    log.newest = false;
+    assertUnavailable(ask(heartbeat), WireError.NOT_COORDINATOR);
+
+    log.newest = true;
+    assertThat(ask(heartbeat))
+        .containsExactly(
+            new CoordinatorReply.Answered<>(
+                new GroupAnswer.HeartbeatAccepted(WireError.UNKNOWN_MEMBER_ID)));
+  }
+
+  @Test
   void anAnswerWaitsUntilWhatItRestsOnIsCommitted() {
     groups.opened(partition, 5, log);
     log.commitsAtOnce = false;

@@ -140,6 +140,20 @@ class TxnHostingTest {
   }
 
   @Test
+  void replacedCoordinatorDoesNotFenceProducerWithNewerEpoch() {
+    ProducerRef known = introduce();
+    var newer = new ProducerRef(known.id(), (short) (known.epoch() + 1));
+    var add = new TxnCommand.Add(ID, newer, Set.of(PART), (short) 0);
+
+    log.newest = false;
+    assertThat(ask(add)).isEqualTo(new CoordinatorReply.Unavailable<>(WireError.NOT_COORDINATOR));
+
+    log.newest = true;
+    assertThat(((TxnAnswer.Partitions) answer(add)).errors())
+        .containsValue(WireError.PRODUCER_FENCED);
+  }
+
+  @Test
   void markersOfTheTransactionBeforeDoNotCompleteTheNextOne() {
     ProducerRef producer = introduce();
     commitTransaction(producer);

@@ -34,6 +34,15 @@ public interface CoordinatorCore<C, A> {
   }
 
   /**
+   * True for an answer that fences a client or fails its operation for good. A replaced coordinator
+   * would reject every client that its successor has admitted, so the host confirms the leadership
+   * before it sends such an answer.
+   */
+  default boolean rejectsClient(A answer) {
+    return false;
+  }
+
+  /**
    * Decides a command. The reply to {@code ticket} is in the returned decision or in a later one.
    */
   CoordinatorDecision<A> decide(long ticket, C command, Moment now);

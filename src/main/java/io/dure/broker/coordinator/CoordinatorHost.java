@@ -463,11 +463,24 @@ public final class CoordinatorHost<C, A> {
 
   private void reply(CoordinatorDecision.Reply<A> reply) {
     Waiter<A> waiter = waiters.remove(reply.ticket());
-    if (waiter != null) {
-      waiter
-          .caller()
-          .run(() -> waiter.done().accept(new CoordinatorReply.Answered<>(reply.answer())));
+    if (waiter == null) {
+      return;
     }
+    if (core.rejectsClient(reply.answer())) {
+      log.checkLeadership(confirmed -> {
+        if (confirmed) {
+          send(waiter, reply.answer());
+        } else {
+          fail(waiter, WireError.NOT_COORDINATOR);
+        }
+      });
+    } else {
+      send(waiter, reply.answer());
+    }
+  }
+
+  private static <A> void send(Waiter<A> waiter, A answer) {
+    waiter.caller().run(() -> waiter.done().accept(new CoordinatorReply.Answered<>(answer)));
   }
 
   /**

@@ -19,15 +19,28 @@ import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.Partitions.KeyValue;
+import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Adapts a {@link GroupShard} to its {@link CoordinatorHost}: encodes and decodes its records, and
  * passes it changes of the cluster's topics. Confined to the partition's event loop.
  */
 final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
+  /** Errors that tell a member that it does not belong to the current generation of its group. */
+  private static final Set<WireError> MEMBER_REJECTIONS =
+      Set.of(
+          WireError.UNKNOWN_MEMBER_ID,
+          WireError.ILLEGAL_GENERATION,
+          WireError.FENCED_INSTANCE_ID,
+          WireError.FENCED_MEMBER_EPOCH,
+          WireError.STALE_MEMBER_EPOCH,
+          WireError.UNRELEASED_INSTANCE_ID,
+          WireError.GROUP_ID_NOT_FOUND);
+
   private static final long TOPICS_CHECK_MS = 30_000;
   private static final long OWN_TICKET = -1;
 
@@ -73,6 +86,20 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   public boolean asksForNewest(GroupCommand<?> command) {
     return command instanceof GroupCommand.FetchOffsets
         || command instanceof GroupCommand.FetchAllOffsets;
+  }
+
+  @Override
+  public boolean rejectsClient(GroupAnswer answer) {
+    return switch (answer) {
+      case GroupAnswer.Committed committed ->
+          committed.errors().stream().anyMatch(MEMBER_REJECTIONS::contains);
+      case GroupAnswer.Joined joined -> MEMBER_REJECTIONS.contains(joined.error());
+      case GroupAnswer.Synced synced -> MEMBER_REJECTIONS.contains(synced.error());
+      case GroupAnswer.HeartbeatAccepted heartbeat -> MEMBER_REJECTIONS.contains(heartbeat.error());
+      case GroupAnswer.ConsumerHeartbeatAccepted heartbeat ->
+          MEMBER_REJECTIONS.contains(heartbeat.answer().error());
+      default -> false;
+    };
   }
 
   @Override

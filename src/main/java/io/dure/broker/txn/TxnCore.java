@@ -14,6 +14,7 @@ import io.dure.txn.TxnDecision;
 import io.dure.txn.TxnRecordCodec;
 import io.dure.txn.TxnSettings;
 import io.dure.txn.TxnShard;
+import io.dure.wire.WireError;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -47,6 +48,20 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
   @Override
   public CoordinatorDecision<TxnAnswer> resume(Moment now, ClusterImage image) {
     return encoded(shard.resume(now));
+  }
+
+  @Override
+  public boolean rejectsClient(TxnAnswer answer) {
+    return switch (answer) {
+      case TxnAnswer.Given given -> isRejection(given.error());
+      case TxnAnswer.Partitions partitions ->
+          partitions.errors().values().stream().anyMatch(TxnCore::isRejection);
+      case TxnAnswer.NeedsId _, TxnAnswer.Described _, TxnAnswer.Listed _ -> false;
+    };
+  }
+
+  private static boolean isRejection(WireError error) {
+    return error != WireError.NONE && error != WireError.CONCURRENT_TRANSACTIONS;
   }
 
   @Override

@@ -107,9 +107,25 @@ final class LogStartOffset {
 
   /**
    * Deletes the records before {@code offset}, or all committed ones if it is -1. Answers when
-   * every replica in sync has durably done so.
+   * every replica in sync has durably done so. A newer leader may have committed more records, so
+   * this node confirms its leadership first if the result depends on the end of the log.
    */
   void delete(long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {
+    if (offset != -1 && offset <= partition.highWatermark()) {
+      deleteNow(offset, deadlineMs, caller, done);
+      return;
+    }
+    host.checkLeadership(confirmed -> {
+      if (confirmed) {
+        deleteNow(offset, deadlineMs, caller, done);
+      } else {
+        refuse(caller, done, WireError.NOT_LEADER_OR_FOLLOWER);
+      }
+    });
+  }
+
+  private void deleteNow(
+      long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {
     long to = offset == -1 ? partition.highWatermark() : offset;
     if (!partition.isOpened()) {
       refuse(caller, done, WireError.NOT_LEADER_OR_FOLLOWER);

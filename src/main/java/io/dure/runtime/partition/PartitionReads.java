@@ -34,13 +34,13 @@ final class PartitionReads {
   /**
    * Reads records. If the disk fails, the client gets an error, and the node goes on.
    *
-   * <p>A client that has read past the end of this log may have got those records from the current
-   * leader. It must not be told to start anew, so this node first checks that it still leads.
+   * <p>A client may have received an offset or an epoch that this log lacks from a newer leader. So
+   * this node confirms its leadership before it reports that the position does not exist.
    */
   static void read(
       ReplicaHost host, boolean minority, ReadRequest request, Consumer<ReadOutcome> done) {
     ReadOutcome outcome = read(host, minority, request);
-    if (request.offset() > host.partition().highWatermark() && endsBeforeRequest(outcome)) {
+    if (dependsOnEnd(host, request, outcome)) {
       host.checkLeadership(newest ->
           done.accept(
               newest
@@ -51,10 +51,16 @@ final class PartitionReads {
     }
   }
 
-  private static boolean endsBeforeRequest(ReadOutcome outcome) {
-    return outcome instanceof ReadOutcome.Diverged
-        || (outcome instanceof ReadOutcome.Refused refused
-            && refused.error() == WireError.OFFSET_OUT_OF_RANGE);
+  /** Whether {@code outcome} is valid only if no newer leader exists. */
+  private static boolean dependsOnEnd(ReplicaHost host, ReadRequest request, ReadOutcome outcome) {
+    long highWatermark = host.partition().highWatermark();
+    return switch (outcome) {
+      case ReadOutcome.Diverged diverged ->
+          request.offset() > highWatermark || diverged.common().end() >= highWatermark;
+      case ReadOutcome.Refused refused ->
+          request.offset() > highWatermark && refused.error() == WireError.OFFSET_OUT_OF_RANGE;
+      case ReadOutcome.Found _, ReadOutcome.Nearer _ -> false;
+    };
   }
 
   private static ReadOutcome read(ReplicaHost host, boolean minority, ReadRequest request) {
@@ -207,7 +213,7 @@ final class PartitionReads {
       int leaderEpoch,
       Consumer<LocateOutcome> done) {
     LocateOutcome outcome = locate(host, minority, what, leaderEpoch);
-    if (outcome instanceof LocateOutcome.Found found && dependsOnEnd(what, found)) {
+    if (outcome instanceof LocateOutcome.Found found && dependsOnEnd(host, what, found)) {
       host.checkLeadership(newest -> {
         LocateOutcome now = locate(host, minority, what, leaderEpoch);
         done.accept(newest || now instanceof LocateOutcome.Refused ? now : notAvailable());
@@ -217,13 +223,26 @@ final class PartitionReads {
     }
   }
 
-  private static boolean dependsOnEnd(Locate what, LocateOutcome.Found found) {
+  /** Whether {@code found} is valid only if no newer leader exists. */
+  private static boolean dependsOnEnd(ReplicaHost host, Locate what, LocateOutcome.Found found) {
     return switch (what) {
       case Locate.Latest _, Locate.MaxTimestamp _ -> true;
       // A newer leader may have a later record that fits.
       case Locate.AtTime _ -> found.offset() < 0;
-      case Locate.Earliest _, Locate.EndOfEpoch _ -> false;
+      case Locate.EndOfEpoch(int epoch) -> epoch >= 0 && !isEndFinal(host, epoch);
+      case Locate.Earliest _ -> false;
     };
+  }
+
+  /**
+   * Whether no newer leader can have records of {@code epoch} that this log lacks. This holds if a
+   * committed record of a later epoch follows, or if this node has opened that epoch or a later
+   * one.
+   */
+  private static boolean isEndFinal(ReplicaHost host, int epoch) {
+    PartitionState partition = host.partition();
+    return endOfEpoch(host, epoch).end() < partition.highWatermark()
+        || (partition.isOpened() && epoch <= partition.ledEpoch());
   }
 
   private static LocateOutcome locate(
@@ -271,11 +290,8 @@ final class PartitionReads {
       }
       case Locate.EndOfEpoch(int epoch) -> {
         LogPosition end = endOfEpoch(host, epoch);
-        // A follower that is cut off may lack records that the client has read elsewhere.
-        if (!host.partition().leads() && end.end() >= host.partition().highWatermark()) {
-          yield notAvailable();
-        }
-        if (epoch < 0 || epoch > host.partition().image().epoch()) {
+        // A follower's log may have epochs that its metadata image does not have yet.
+        if (epoch < 0 || epoch > Math.max(newestEpoch(host), log.history().lastEpoch())) {
           yield new LocateOutcome.Found(-1, -1, -1);
         }
         // If no record of that epoch or an older one is left, a client of that epoch has read
