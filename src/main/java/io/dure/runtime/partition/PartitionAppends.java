@@ -78,7 +78,7 @@ final class PartitionAppends {
       case ProducerVerdict.Duplicate duplicate -> repeat(duplicate, deadlineMs, caller, done);
       case ProducerVerdict.Refused refused -> {
         loopReplicas.metrics().refuse();
-        Loop.reply(caller, done, refused(refused));
+        Loop.reply(caller, done, refused(refused, guard));
       }
     }
   }
@@ -86,6 +86,21 @@ final class PartitionAppends {
   /** The guard if it is of the epoch that this node leads now, or else none. */
   VerificationGuard inForce(VerificationGuard guard) {
     return guard.leaderEpoch() == partition.ledEpoch() ? guard : VerificationGuard.NONE;
+  }
+
+  /**
+   * Maps the rejection of a batch that came with {@code guard}. If the coordinator has verified the
+   * transaction, a new leader epoch or a marker has only invalidated that verification; the
+   * transaction may still be open. The client then gets a retriable error, and its retry is
+   * verified again.
+   */
+  AppendOutcome.Refused refused(ProducerVerdict.Refused refused, VerificationGuard guard) {
+    boolean verified = !guard.equals(VerificationGuard.NONE);
+    return verified && refused.reason() == ProducerVerdict.Reason.INVALID_TXN_STATE
+        ? partition.refused(
+            WireError.NOT_ENOUGH_REPLICAS,
+            "the transaction must be verified again with its coordinator")
+        : refused(refused);
   }
 
   AppendOutcome.Refused refused(ProducerVerdict.Refused refused) {

@@ -149,7 +149,7 @@ final class TransactionalAppends {
                         .producers()
                         .checkCoordinated(producerId, producerEpoch, appends.inForce(guard))
                     instanceof ProducerVerdict.Refused refused
-                ? Optional.of(appends.refused(refused))
+                ? Optional.of(appends.refused(refused, guard))
                 : Optional.empty());
   }
 }

@@ -177,17 +177,35 @@ class PartitionTransactionsTest {
     end(false, 1);
 
     assertRefused(write(VerificationGuard.NONE, 1), WireError.INVALID_TXN_STATE);
-    assertRefused(write(beforeTheEnd, 1), WireError.INVALID_TXN_STATE);
+    assertRefused(write(beforeTheEnd, 1), WireError.NOT_ENOUGH_REPLICAS);
     assertCommitted(write(guard(), 1), 3);
   }
 
   @Test
-  void aGuardIsGoodInOneLeadershipOnly() {
+  void guardOfEarlierLeaderEpochIsRejectedWithRetriableError() {
     VerificationGuard before = guard();
     cluster.kill(leader());
 
-    assertRefused(write(before, 0), WireError.INVALID_TXN_STATE);
+    assertRefused(write(before, 0), WireError.NOT_ENOUGH_REPLICAS);
     assertCommitted(write(guard(), 0), 0);
+  }
+
+  @Test
+  void offsetsWithGuardOfEarlierLeaderEpochAreRejectedWithRetriableError() {
+    VerificationGuard before = guard();
+    cluster.kill(leader());
+    var recorder = new Recorder(new ArrayList<>());
+    leading().listen("t", recorder);
+    cluster.runUntil("opened", 1_000, () -> recorder.led.isPresent());
+    LedPartition led = recorder.led.orElseThrow();
+
+    Pending<AppendOutcome> response = new Pending<>();
+    var offset = new KeyValue(bytes("k"), Optional.of(bytes("v")));
+    led.loop()
+        .execute(
+            () -> led.appendTransactional(PRODUCER, (short) 0, before, List.of(offset), response));
+
+    assertRefused(await(response), WireError.NOT_ENOUGH_REPLICAS);
   }
 
   @Test
