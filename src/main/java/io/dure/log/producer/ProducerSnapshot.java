@@ -9,8 +9,9 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes Kafka's producer snapshot (version 1), which has one batch per producer. Our extension
- * follows it, with the batches before that one and the transactions whose marker is not known to be
- * committed. The checksum covers both, and Kafka's tools can read the file.
+ * follows it, with the batches before that one, the transactions whose marker is not known to be
+ * committed, and each producer's number of contiguous sequences. The checksum covers both, and
+ * Kafka's tools can read the file.
  */
 final class ProducerSnapshot {
   private static final int VERSION = 1;
@@ -35,7 +36,7 @@ final class ProducerSnapshot {
                 + older * OLDER_BYTES
                 + 4
                 + open.decidedCount() * DECIDED_BYTES
-                + producers.size() * 8);
+                + producers.size() * (Long.BYTES + Integer.BYTES));
     out.putShort((short) VERSION).putInt(0).putInt(producers.size());
     producers.forEach((id, producer) -> {
       Batch last = producer.batches.isEmpty() ? NO_BATCH : producer.batches.getLast();
@@ -63,6 +64,7 @@ final class ProducerSnapshot {
     for (Producer producer : producers.values()) {
       out.putLong(producer.batches.isEmpty() ? -1 : producer.batches.getLast().timestampMs());
     }
+    producers.values().forEach(producer -> out.putInt(producer.contiguousSequences));
     out.putInt(2, crcOf(out.array()));
     return out.array();
   }
@@ -111,6 +113,11 @@ final class ProducerSnapshot {
     for (Iterator<Producer> each = producers.values().iterator();
         each.hasNext() && in.remaining() >= 8; ) {
       each.next().lastBatchAt(in.getLong());
+    }
+    // Earlier releases neither write nor read this section. Without it, only the kept batches
+    // count.
+    if (in.remaining() >= count * Integer.BYTES) {
+      producers.values().forEach(producer -> producer.contiguousSequences = in.getInt());
     }
     return true;
   }

@@ -67,10 +67,11 @@ public final class ProducerTable {
       for (Batch batch : known.get().batches) {
         if (batch.firstSequence() == first && batch.lastSequence() == last) {
           return new ProducerVerdict.Duplicate(
-              batch.lastOffset() - batch.offsetDelta(),
-              batch.lastOffset() + 1,
-              batch.timestampMs());
+              batch.baseOffset(), batch.lastOffset() + 1, batch.timestampMs());
         }
+      }
+      if (known.get().hasOlderBatch(first, last)) {
+        return new ProducerVerdict.OldDuplicate(known.get().batches.getFirst().baseOffset());
       }
     }
     boolean transactional = BatchFormat.isTransactional(batches, at);

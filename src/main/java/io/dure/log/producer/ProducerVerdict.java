@@ -12,6 +12,14 @@ public sealed interface ProducerVerdict {
    */
   record Duplicate(long baseOffset, long endOffset, long timestampMs) implements ProducerVerdict {}
 
+  /**
+   * A retry of a batch that is older than the producer's last batches. The log has it below {@code
+   * endOffset} (exclusive), at an offset that is no longer known. Respond with
+   * DUPLICATE_SEQUENCE_NUMBER once everything below {@code endOffset} is committed: clients treat
+   * that error as an acknowledgement.
+   */
+  record OldDuplicate(long endOffset) implements ProducerVerdict {}
+
   record Refused(Reason reason, String text) implements ProducerVerdict {}
 
   /** Named like Kafka's errors. */

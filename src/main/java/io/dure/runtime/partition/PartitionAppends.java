@@ -30,6 +30,12 @@ final class PartitionAppends {
       "the disks of too many replicas are nearly full, or they have too many files open; records"
           + " are taken again when there is room";
 
+  private static final AppendOutcome OLD_DUPLICATE =
+      new AppendOutcome.Refused(
+          WireError.DUPLICATE_SEQUENCE_NUMBER,
+          "the batch is already committed; its offset is no longer known",
+          Optional.empty());
+
   private final ReplicaHost host;
   private final LoopReplicas loopReplicas;
   private final PartitionState partition;
@@ -76,6 +82,8 @@ final class PartitionAppends {
               .ifPresent(info ->
                   loopReplicas.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
       case ProducerVerdict.Duplicate duplicate -> repeat(duplicate, deadlineMs, caller, done);
+      case ProducerVerdict.OldDuplicate(long endOffset) ->
+          replyWhenCommitted(endOffset, OLD_DUPLICATE, deadlineMs, caller, done);
       case ProducerVerdict.Refused refused -> {
         loopReplicas.metrics().refuse();
         Loop.reply(caller, done, refused(refused, guard));
@@ -225,12 +233,22 @@ final class PartitionAppends {
       Consumer<AppendOutcome> done) {
     AppendOutcome.Committed answer =
         new AppendOutcome.Committed(duplicate.baseOffset(), -1, groupCommitLog.log().startOffset());
-    if (duplicate.endOffset() <= partition.highWatermark()) {
+    replyWhenCommitted(duplicate.endOffset(), answer, deadlineMs, caller, done);
+  }
+
+  /** Sends {@code answer} when everything below {@code endOffset} (exclusive) is committed. */
+  private void replyWhenCommitted(
+      long endOffset,
+      AppendOutcome answer,
+      long deadlineMs,
+      Executor caller,
+      Consumer<AppendOutcome> done) {
+    if (endOffset <= partition.highWatermark()) {
       Loop.reply(caller, done, answer);
     } else {
       host.clients()
           .appends()
-          .addRepeated(new Waiting(duplicate.endOffset(), 0, 0, deadlineMs, answer, caller, done));
+          .addRepeated(new Waiting(endOffset, 0, 0, deadlineMs, answer, caller, done));
     }
   }
 

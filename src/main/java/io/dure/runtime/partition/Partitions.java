@@ -171,7 +171,9 @@ public interface Partitions {
     record Committed(long baseOffset, long appendTimeMs, long logStart) implements AppendOutcome {}
 
     /**
-     * The records are not acknowledged. {@code where} names the leader if this node does not lead.
+     * The request gets an error. The records are not acknowledged, except by
+     * DUPLICATE_SEQUENCE_NUMBER, which means that an earlier copy is committed at an unknown
+     * offset. {@code where} names the leader if this node does not lead.
      */
     record Refused(WireError error, String reason, Optional<Leadership> where)
         implements AppendOutcome {}

@@ -27,7 +27,7 @@ final class PendingAppends {
       int sizeBytes,
       long sinceNs,
       long deadlineMs,
-      AppendOutcome.Committed answer,
+      AppendOutcome answer,
       Executor caller,
       Consumer<AppendOutcome> done) {
     void complete(AppendOutcome outcome) {

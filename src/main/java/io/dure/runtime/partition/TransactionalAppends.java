@@ -105,7 +105,7 @@ final class TransactionalAppends {
         var _ = appends.appendNow(batch, deadlineMs, caller, done);
       }
       case ProducerVerdict.Refused refused -> Loop.reply(caller, done, appends.refused(refused));
-      case ProducerVerdict.Duplicate _ ->
+      case ProducerVerdict.Duplicate _, ProducerVerdict.OldDuplicate _ ->
           throw new IllegalStateException("markers have no sequence"); // see ProducerTable
     }
   }

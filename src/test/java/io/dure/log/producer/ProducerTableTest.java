@@ -49,8 +49,8 @@ class ProducerTableTest {
     assertThat(
             ((ProducerVerdict.Duplicate) table.check(LogFixture.batch(3, ID, 0, 6))).baseOffset())
         .isEqualTo(6);
-    assertRefused(
-        LogFixture.batch(3, ID, 0, 0), ProducerVerdict.Reason.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertThat(table.check(LogFixture.batch(3, ID, 0, 0)))
+        .isEqualTo(new ProducerVerdict.OldDuplicate(3));
   }
 
   @Test

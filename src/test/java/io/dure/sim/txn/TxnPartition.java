@@ -124,17 +124,20 @@ final class TxnPartition {
     VerificationGuard inForce = guard.leaderEpoch() == epoch ? guard : VerificationGuard.NONE;
     switch (log.producers().check(batch, inForce)) {
       case ProducerVerdict.Accepted _ -> write(batch, done);
-      case ProducerVerdict.Duplicate repeated -> {
-        if (repeated.endOffset() <= highWatermark) {
-          done.accept(WireError.NONE);
-        } else {
-          waiting.add(new Waiting(repeated.endOffset(), done));
-        }
-      }
+      case ProducerVerdict.Duplicate repeated -> acknowledgeAt(repeated.endOffset(), done);
+      case ProducerVerdict.OldDuplicate repeated -> acknowledgeAt(repeated.endOffset(), done);
       case ProducerVerdict.Refused refused -> {
         world.say(this::name, () -> "refuses " + value + ": " + refused.text());
         done.accept(WireError.valueOf(refused.reason().name()));
       }
+    }
+  }
+
+  private void acknowledgeAt(long end, Consumer<WireError> done) {
+    if (end <= highWatermark) {
+      done.accept(WireError.NONE);
+    } else {
+      waiting.add(new Waiting(end, done));
     }
   }
 
@@ -176,7 +179,8 @@ final class TxnPartition {
         world.say(this::name, () -> "refuses " + marker + ": " + refused.text());
         done.accept(WireError.valueOf(refused.reason().name()));
       }
-      case ProducerVerdict.Duplicate _ -> throw new Violation("a marker is a duplicate");
+      case ProducerVerdict.Duplicate _, ProducerVerdict.OldDuplicate _ ->
+          throw new Violation("a marker is a duplicate");
     }
   }
 

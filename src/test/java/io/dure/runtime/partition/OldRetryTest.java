@@ -1,0 +1,106 @@
+package io.dure.runtime.partition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.sim.SimClient;
+import io.dure.sim.SimClient.Pending;
+import io.dure.sim.SimCluster;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Retries of an idempotent producer that are older than its last five batches, on whole nodes. */
+class OldRetryTest {
+  private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
+  private final SimClient client = new SimClient(cluster);
+  private PartitionId partition = PartitionId.METADATA;
+
+  @BeforeEach
+  void createPartition() {
+    client.awaitServing();
+    partition = new PartitionId(client.createTopic("t", 1, 3), 0);
+  }
+
+  private Pending<AppendOutcome> send(NodeId leader, int sequence) {
+    ByteBuffer batch =
+        MemoryRecords.withIdempotentRecords(
+                Compression.NONE,
+                7,
+                (short) 0,
+                sequence,
+                new SimpleRecord(1_700_000_000_000L, new byte[1]))
+            .buffer();
+    return client.send(leader, partition, batch, 5_000);
+  }
+
+  private AppendOutcome produce(int sequence) {
+    Pending<AppendOutcome> response = send(client.awaitLeader(partition), sequence);
+    client.until(response);
+    return response.get();
+  }
+
+  private void commit(int from, int end) {
+    for (int sequence = from; sequence < end; sequence++) {
+      assertThat(produce(sequence)).isInstanceOf(AppendOutcome.Committed.class);
+    }
+  }
+
+  private static void assertError(AppendOutcome outcome, WireError error) {
+    assertThat(outcome)
+        .isInstanceOfSatisfying(
+            AppendOutcome.Refused.class, refused -> assertThat(refused.error()).isEqualTo(error));
+  }
+
+  @Test
+  void oldRetryIsDuplicateAfterFailoverAndRestart() {
+    commit(0, 10);
+    NodeId former = client.awaitLeader(partition);
+    cluster.kill(former);
+    assertError(produce(1), WireError.DUPLICATE_SEQUENCE_NUMBER);
+
+    cluster.start(former);
+    cluster.runForMs(2_000);
+    cluster.voters().forEach(cluster::kill);
+    cluster.startAll();
+    client.awaitServing();
+    cluster.runUntil("a leader", 60_000, () -> client.leader(partition).isPresent());
+
+    assertError(produce(0), WireError.DUPLICATE_SEQUENCE_NUMBER);
+    assertThat(client.values(client.awaitLeader(partition), partition)).hasSize(10);
+  }
+
+  @Test
+  void batchBeforeFirstSequenceInLogIsNotDuplicate() {
+    commit(3, 13);
+
+    assertError(produce(2), WireError.OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assertError(produce(3), WireError.DUPLICATE_SEQUENCE_NUMBER);
+  }
+
+  @Test
+  void duplicateIsReportedOnlyWhenOriginalIsCommitted() {
+    NodeId leader = client.awaitLeader(partition);
+    List<NodeId> followers =
+        cluster.voters().stream().filter(node -> !node.equals(leader)).toList();
+    followers.forEach(node -> cluster.sim(node).freeze());
+    for (int sequence = 0; sequence < 10; sequence++) {
+      send(leader, sequence);
+    }
+
+    Pending<AppendOutcome> retry = send(leader, 0);
+    cluster.runForMs(100);
+    assertThat(retry.isThere()).isFalse();
+
+    followers.forEach(node -> cluster.sim(node).thaw());
+    client.until(retry);
+    assertError(retry.get(), WireError.DUPLICATE_SEQUENCE_NUMBER);
+  }
+}
