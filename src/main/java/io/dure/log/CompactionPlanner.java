@@ -77,7 +77,7 @@ final class CompactionPlanner {
     return firstMs >= 0 && firstMs <= wallMs - body.settings().compactionSettings().maxLagMs();
   }
 
-  Optional<Compaction> begin(long committed, long wallMs, int mostKeys) {
+  Optional<Compaction> begin(long committed, long wallMs, int mostKeys, long purgeLimit) {
     int count = cleanable(committed, wallMs);
     List<Compaction.Source> sources = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -103,7 +103,8 @@ final class CompactionPlanner {
                         Math.max(from, body.history().start()), sources.getLast().end())),
                 body.producers().remembered(),
                 wallMs,
-                mostKeys)));
+                mostKeys,
+                purgeLimit)));
   }
 
   /**
@@ -112,6 +113,9 @@ final class CompactionPlanner {
    * group.
    */
   boolean swap(Compaction compaction) {
+    if (compaction.purgedEnd() > points.last().purgedEnd()) {
+      points.purgedThrough(compaction.purgedEnd());
+    }
     boolean swapped = swap(compaction.group(), compaction.written());
     if (swapped) {
       compaction.swapped();

@@ -47,6 +47,7 @@ public final class PartitionLog implements AutoCloseable {
 
   private final LogState body;
   private final RecoveryPointManager points;
+  private final PurgeGuard purgeGuard;
   private long nextExpiryMs;
   private Optional<String> lacks;
 
@@ -54,6 +55,7 @@ public final class PartitionLog implements AutoCloseable {
     this.body = body;
     this.lacks = lacks;
     this.points = points;
+    this.purgeGuard = new PurgeGuard(body, points);
   }
 
   // These have no state. They are made when needed, as a broker may have thousands of idle logs.
@@ -344,6 +346,7 @@ public final class PartitionLog implements AutoCloseable {
    *     {@code start}; may be empty
    */
   public void resetTo(long start, ByteBuffer producers) {
+    purgeGuard.onReset();
     cuts().resetTo(start, producers);
   }
 
@@ -353,7 +356,7 @@ public final class PartitionLog implements AutoCloseable {
    * another copy of batches before the start.
    */
   public ByteBuffer producersAtStart() {
-    return cuts().producersAtStart();
+    return purgeGuard.withoutPurgedTransactions(cuts().producersAtStart());
   }
 
   /**
@@ -429,18 +432,27 @@ public final class PartitionLog implements AutoCloseable {
 
   /**
    * Begins a compaction of everything that may be compacted, if there is any; at most one at a
-   * time.
+   * time. For a log without other replicas.
    */
   public Optional<Compaction> beginCompaction(long committed, long wallMs) {
-    return compactions().begin(committed, wallMs, Compaction.MOST_KEYS);
+    return beginCompaction(committed, wallMs, Compaction.MOST_KEYS, Long.MAX_VALUE);
   }
 
   /**
    * As {@link #beginCompaction(long, long)}, but remembers at most {@code mostKeys} keys. The next
    * compaction goes on with the rest.
+   *
+   * @param cleanedByOthers the lowest {@link #cleanedEnd} of the other replicas; tombstones and
+   *     markers from this offset on are kept
    */
-  public Optional<Compaction> beginCompaction(long committed, long wallMs, int mostKeys) {
-    return compactions().begin(committed, wallMs, mostKeys);
+  public Optional<Compaction> beginCompaction(
+      long committed, long wallMs, int mostKeys, long cleanedByOthers) {
+    return compactions().begin(committed, wallMs, mostKeys, purgeGuard.limit(cleanedByOthers));
+  }
+
+  /** Keeps replicas consistent when compaction removes tombstones and transaction markers. */
+  public PurgeGuard purgeGuard() {
+    return purgeGuard;
   }
 
   /**

@@ -190,6 +190,7 @@ final class RecoveryPointManager {
             .withClosed(closedBefore(taken.last().base()))
             .startingAt(
                 body.history().start(), body.visibleStart(), body.segments.getFirst().base())
+            .withPurgedEnd(last.purgedEnd())
             .numbered(last.sequence() + 1);
     recoveryPointFiles.write(next);
     last = next;
@@ -276,7 +277,8 @@ final class RecoveryPointManager {
             0,
             -1,
             Segment.NO_TIME,
-            knownProducers());
+            knownProducers(),
+            start);
     writeBothThrough();
     appendedSince = 0;
   }
@@ -309,6 +311,17 @@ final class RecoveryPointManager {
   void compactedThrough(Segment into, long end) {
     last = last.compacted(into.extent(), end, body.cleanedEnd());
     writeThrough();
+  }
+
+  /**
+   * Stores {@link RecoveryPoint#purgedEnd}. Both files get it, because the loss of one of them goes
+   * unnoticed.
+   */
+  void purgedThrough(long end) {
+    body.segments.getFirst().file(); // the recovery point of a new log lists this file
+    newNames();
+    last = last.withPurgedEnd(end).numbered(last.sequence() + 1);
+    writeBothThrough();
   }
 
   /**
@@ -412,6 +425,7 @@ final class RecoveryPointManager {
         active.timeEntries(),
         active.firstTimestamp(),
         active.largest(Long.MAX_VALUE, Long.MAX_VALUE, body.settings()),
-        knownProducers());
+        knownProducers(),
+        last.purgedEnd());
   }
 }

@@ -141,7 +141,7 @@ class CompactionPowerCutTest {
     /** Compacts what is flushed, which counts as committed here. */
     private void compact() {
       if (compaction.isEmpty()) {
-        compaction = log.beginCompaction(flushedEnd, nowMs, mostKeys);
+        compaction = log.beginCompaction(flushedEnd, nowMs, mostKeys, Long.MAX_VALUE);
         touchedEnd = compaction.isPresent() ? Math.max(touchedEnd, flushedEnd) : touchedEnd;
       }
       compaction.ifPresent(this::goOn);

@@ -63,7 +63,11 @@ public final class Compaction {
     }
   }
 
-  /** The state of the log when the compaction began. */
+  /**
+   * The state of the log when the compaction began.
+   *
+   * @param purgeLimit tombstones and markers are removed only below this offset (exclusive)
+   */
   public record Start(
       Disk disk,
       String folder,
@@ -74,7 +78,8 @@ public final class Compaction {
       List<AbortedTxn> aborted,
       Map<Long, RememberedBatches> producers,
       long wallMs,
-      int mostKeys) {}
+      int mostKeys,
+      long purgeLimit) {}
 
   /**
    * A source batch cannot be read. This ends only the compaction, while a failed write or flush
@@ -182,6 +187,14 @@ public final class Compaction {
     return keysEnd;
   }
 
+  /**
+   * The segments written so far may lack tombstones and markers below this offset (exclusive); 0 if
+   * none was removed.
+   */
+  public long purgedEnd() {
+    return filter.filter(CompactionFilter::hasPurged).isPresent() ? start.purgeLimit() : 0;
+  }
+
   // ---- keys ----
 
   private void findKeys() {
@@ -217,6 +230,7 @@ public final class Compaction {
               new CompactionFilter(
                   keys,
                   keysEnd,
+                  start.purgeLimit(),
                   new TransactionScan(start.aborted()),
                   start.producers(),
                   start.wallMs(),

@@ -26,26 +26,31 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 final class CompactionFilter {
   private final KeyOffsets keys;
   private final long keysEnd;
+  private final long purgeLimit;
   private final TransactionScan transactions;
   private final Map<Long, RememberedBatches> producers;
   private final Filter filter;
   private boolean discarding;
   private boolean flawed;
+  private boolean purged;
   private long unpackedBytes;
 
   /**
    * @param keys the last offset of each key, of all records below {@code keysEnd} (exclusive) that
    *     were never cleaned
+   * @param purgeLimit tombstones and markers from this offset on are kept, however old they are
    */
   CompactionFilter(
       KeyOffsets keys,
       long keysEnd,
+      long purgeLimit,
       TransactionScan transactions,
       Map<Long, RememberedBatches> producers,
       long wallMs,
       long tombstoneMs) {
     this.keys = keys;
     this.keysEnd = keysEnd;
+    this.purgeLimit = purgeLimit;
     this.transactions = transactions;
     this.producers = producers;
     this.filter = new Filter(wallMs, tombstoneMs);
@@ -72,6 +77,11 @@ final class CompactionFilter {
     } catch (RuntimeException e) { // the library reports malformed data with various exceptions
       return discarding ? emptied(records.batches().iterator().next()) : batch.duplicate();
     }
+  }
+
+  /** Whether a tombstone or a marker was removed because it had expired. */
+  boolean hasPurged() {
+    return purged;
   }
 
   /** The batch without records, by which its producer is recognized. */
@@ -112,12 +122,7 @@ final class CompactionFilter {
               ? transactions.endsNothing(batch.lastOffset(), batch.producerId())
               : transactions.isAborted(
                   batch.lastOffset(), batch.producerId(), batch.isTransactional());
-      discarding =
-          batch.isControlBatch()
-              ? discardable
-                  && batch.deleteHorizonMs().isPresent()
-                  && batch.deleteHorizonMs().getAsLong() <= currentTime
-              : discardable;
+      discarding = batch.isControlBatch() ? discardable && purge(batch) : discardable;
       BatchRetention retention =
           batch.hasProducerId() && isRemembered(batch)
               ? BatchRetention.RETAIN_EMPTY
@@ -143,9 +148,15 @@ final class CompactionFilter {
       if (!record.hasKey() || keys.get(record.key()) > record.offset()) {
         return false;
       }
-      return record.hasValue()
-          || batch.deleteHorizonMs().isEmpty()
-          || currentTime < batch.deleteHorizonMs().getAsLong();
+      return record.hasValue() || !purge(batch);
+    }
+
+    /** Decides whether to remove the batch's marker or tombstones, and records a removal. */
+    private boolean purge(RecordBatch batch) {
+      boolean expired = batch.deleteHorizonMs().orElse(Long.MAX_VALUE) <= currentTime;
+      boolean removes = expired && batch.lastOffset() < purgeLimit;
+      purged |= removes;
+      return removes;
     }
   }
 }

@@ -244,7 +244,8 @@ public final class LogRecovery {
         0,
         -1,
         Segment.NO_TIME,
-        0);
+        0,
+        start);
   }
 
   /**

@@ -27,6 +27,8 @@ import java.util.zip.CRC32C;
  * @param largest the last segment's largest timestamp with the last offset of its batch; timestamp
  *     -1 if it is empty
  * @param producers how many producers are known there; if any, a producer snapshot has them
+ * @param purgedEnd compaction may have removed tombstones and transaction markers below this offset
+ *     (exclusive), in this log or in one that it was copied from
  */
 public record RecoveryPoint(
     long sequence,
@@ -38,7 +40,8 @@ public record RecoveryPoint(
     int timeEntries,
     long firstTimestamp,
     TimedOffset largest,
-    int producers) {
+    int producers,
+    long purgedEnd) {
   /**
    * How much of a segment lies below the recovery point: all of it, except for the last segment.
    *
@@ -81,7 +84,8 @@ public record RecoveryPoint(
           0,
           -1,
           Segment.NO_TIME,
-          producers);
+          producers,
+          purgedEnd);
     }
     return new RecoveryPoint(
         sequence + 1,
@@ -93,7 +97,8 @@ public record RecoveryPoint(
         timeEntries,
         firstTimestamp,
         largest,
-        producers);
+        producers,
+        purgedEnd);
   }
 
   /** A lower recovery point, at the base of one of its segments. */
@@ -110,7 +115,8 @@ public record RecoveryPoint(
         0,
         -1,
         Segment.NO_TIME,
-        producers);
+        producers,
+        purgedEnd);
   }
 
   /** The same recovery point after some segments were compacted into one. */
@@ -133,7 +139,8 @@ public record RecoveryPoint(
         timeEntries,
         firstTimestamp,
         largest,
-        producers);
+        producers,
+        purgedEnd);
   }
 
   /** The same recovery point with {@code closed} as the segments before its last one. */
@@ -150,7 +157,8 @@ public record RecoveryPoint(
         timeEntries,
         firstTimestamp,
         largest,
-        producers);
+        producers,
+        purgedEnd);
   }
 
   public RecoveryPoint numbered(long number) {
@@ -164,7 +172,38 @@ public record RecoveryPoint(
         timeEntries,
         firstTimestamp,
         largest,
-        producers);
+        producers,
+        purgedEnd);
+  }
+
+  /** The same recovery point with another {@link #purgedEnd}. */
+  public RecoveryPoint withPurgedEnd(long end) {
+    return new RecoveryPoint(
+        sequence,
+        history,
+        visibleStart,
+        cleanedEnd,
+        segments,
+        indexEntries,
+        timeEntries,
+        firstTimestamp,
+        largest,
+        producers,
+        end);
+  }
+
+  /**
+   * The purged end of a recovery point that does not state one. Earlier releases purged by time
+   * alone, so any compacted segment may lack tombstones and markers.
+   */
+  private long impliedPurgedEnd() {
+    long end = cleanedEnd;
+    for (int i = 1; i < segments.size(); i++) {
+      if (segments.get(i - 1).version() > 0) {
+        end = Math.max(end, segments.get(i).base());
+      }
+    }
+    return end;
   }
 
   public byte[] encode() {
@@ -177,6 +216,9 @@ public record RecoveryPoint(
     }
     if (cleanedEnd > 0) {
       text.append("\ncleaned: ").append(cleanedEnd);
+    }
+    if (purgedEnd != impliedPurgedEnd()) {
+      text.append("\npurged: ").append(purgedEnd);
     }
     text.append("\nepochs:");
     history
@@ -225,7 +267,7 @@ public record RecoveryPoint(
     }
     String largest = fields.getOrDefault("largest-timestamp", "-1@-1");
     int at = largest.indexOf('@');
-    return Optional.of(
+    var point =
         new RecoveryPoint(
             number(fields, "sequence"),
             new EpochHistory(epochs, number(fields, "start"), number(fields, "end")),
@@ -238,7 +280,10 @@ public record RecoveryPoint(
             new TimedOffset(
                 Long.parseLong(largest.substring(at + 1)),
                 Long.parseLong(largest.substring(0, at))),
-            (int) number(fields, "producers")));
+            (int) number(fields, "producers"),
+            number(fields, "purged"));
+    return Optional.of(
+        fields.containsKey("purged") ? point : point.withPurgedEnd(point.impliedPurgedEnd()));
   }
 
   private static void append(StringBuilder text, Extent segment) {

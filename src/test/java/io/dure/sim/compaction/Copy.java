@@ -159,7 +159,7 @@ final class Copy {
   boolean compact(long wallMs, boolean fails) {
     if (compaction.isEmpty()) {
       long safeEnd = stable();
-      compaction = log.beginCompaction(committed, wallMs, mostKeys);
+      compaction = log.beginCompaction(committed, wallMs, mostKeys, Long.MAX_VALUE);
       touchedEnd = compaction.isPresent() ? Math.max(touchedEnd, safeEnd) : touchedEnd;
     }
     return compaction.isEmpty() || doOrFail(fails, () -> goOn(compaction.get()));
