@@ -21,6 +21,9 @@ final class FollowerSide {
   /** Everything before was compacted before this process started, so it was committed. */
   private long compactedEnd;
 
+  /** Whether the log must be reset before anything is copied in this epoch. */
+  private boolean discarding;
+
   FollowerSide(ReplicaContext context) {
     this.context = context;
     this.recordedEpoch = context.epoch();
@@ -30,6 +33,7 @@ final class FollowerSide {
   /** Resets the retries, as a new role has begun. */
   void entered() {
     gapReportedAt = -1;
+    discarding = false;
     retry.reset();
   }
 
@@ -65,7 +69,38 @@ final class FollowerSide {
     }
   }
 
+  /** Marks the replica as incomplete, and stops copying until its log has been reset. */
+  Role discardLog(NodeId leader) {
+    discarding = true;
+    context.lostRecords();
+    retry.onSent(context.nowMs());
+    return new Role.Following(leader);
+  }
+
+  /** Requests a Begin once the log that is to be discarded is durably marked as incomplete. */
+  void onPersisted(Role role) {
+    if (discarding && context.isStateDurable() && role instanceof Role.Following(NodeId leader)) {
+      sendFollow(leader);
+    }
+  }
+
+  /**
+   * Requests a ResetLog, but only when the replica is durably incomplete: otherwise a restart could
+   * find an empty log that counts in elections.
+   */
+  private Role onBeginWhileDiscarding(Role role, NodeId leader, EpochHistory startLog) {
+    if (!context.isStateDurable()) {
+      return role;
+    }
+    retry.onSent(context.nowMs());
+    context.send(leader, new ReplicaMessage.Began(context.epoch(), startLog.start() - 1));
+    return new Role.AwaitingReset(leader, Math.max(startLog.end(), context.history().end()));
+  }
+
   Role onBegin(Role role, NodeId leader, EpochHistory startLog) {
+    if (discarding) {
+      return onBeginWhileDiscarding(role, leader, startLog);
+    }
     boolean isCopying = role instanceof Role.Copying;
     if (!isCopying) {
       cutRecordsWithWrongEpoch(startLog);
@@ -215,6 +250,7 @@ final class FollowerSide {
     context.resetTo(start, resetLog.producers());
     recordedEpoch = context.epoch();
     compactedEnd = 0;
+    discarding = false;
     sendBegan(leader);
     context.commitTo(start);
     return new Role.Copying(leader, startEnd);

@@ -43,6 +43,8 @@ import java.util.Optional;
  *       leader's start cannot be compared. The whole log is dropped ({@link Role.AwaitingReset}),
  *       but only when the leader sends a ResetLog: until then this replica may be the one that
  *       holds a committed record.
+ *   <li>A follower whose log is discarded ({@link #discardLog}) loses committed records. It is
+ *       durably incomplete before the log is dropped, and until it has joined the epoch again.
  *   <li>A dropped log counts as not durable until it is flushed, even though it is empty: after a
  *       power cut the old log may be there again.
  *   <li>A power cut may leave the records of an epoch and lose the epoch itself, as the two are
@@ -144,6 +146,18 @@ public final class Replica {
       case ReplicaEvent.Tick e -> onTick(e.nowMs());
     }
     context.checkInvariants();
+    return context.takeEffects();
+  }
+
+  /**
+   * Has a follower that copies replace its whole log by the leader's, because the leader's records
+   * cannot continue it: compaction has removed tombstones or markers that its records need. The
+   * effects must be run as those of {@link #step}.
+   */
+  public List<ReplicaEffect> discardLog() {
+    if (role instanceof Role.Copying copying) {
+      role = following.discardLog(copying.leader());
+    }
     return context.takeEffects();
   }
 
@@ -306,6 +320,7 @@ public final class Replica {
 
   private void onPersisted(ReplicaState written) {
     boolean justJoined = context.onPersisted(written);
+    following.onPersisted(role);
     answerFence();
     if (justJoined) {
       switch (role) {

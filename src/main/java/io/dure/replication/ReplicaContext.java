@@ -22,6 +22,7 @@ final class ReplicaContext {
 
   private ReplicaState state;
   private ReplicaState durable;
+  private int pendingPersists;
   private int namedEpoch;
   private EpochHistory history;
   private long generation;
@@ -90,6 +91,7 @@ final class ReplicaContext {
 
   private void persist(ReplicaState next) {
     state = next;
+    pendingPersists++;
     emit(new ReplicaEffect.Persist(next));
   }
 
@@ -99,6 +101,7 @@ final class ReplicaContext {
    */
   boolean onPersisted(ReplicaState written) {
     boolean before = hasJoined();
+    pendingPersists = Math.max(0, pendingPersists - 1);
     durable =
         new ReplicaState(
             Math.max(durable.epoch(), written.epoch()),
@@ -115,6 +118,11 @@ final class ReplicaContext {
   void lostRecords() {
     durable = durable.incomplete();
     persist(state.incomplete());
+  }
+
+  /** Whether every state that was decided is on disk. */
+  boolean isStateDurable() {
+    return pendingPersists == 0;
   }
 
   boolean hasJoined() {

@@ -9,7 +9,7 @@ import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.partition.EpochChecks;
 import io.dure.runtime.partition.LoopReplicas;
 import io.dure.runtime.partition.PartitionRouter;
-import io.dure.runtime.partition.RepairRequest;
+import io.dure.runtime.partition.ReplicaRequest;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.RpcHandler;
 import java.nio.ByteBuffer;
@@ -182,15 +182,12 @@ final class PeerEventRouter {
                     .sender()
                     .send(from, new PeerMessage.BrokerResponse(request.id(), answer)));
     Optional<ByteBuffer> epochs = EpochChecks.response(request.request(), metadataContext.states());
-    Optional<RepairRequest> repair = RepairRequest.decode(request.request());
+    Optional<ReplicaRequest> forReplica = ReplicaRequest.decode(request.request());
     if (epochs.isPresent()) {
       reply.accept(epochs);
-    } else if (repair.isPresent()) {
-      LoopReplicas replicas = ownerOf(repair.get().partition());
-      onLoop(
-          replicas.loop(),
-          () ->
-              reply.accept(replicas.host(repair.get().partition()).flatMap(repair.get()::answer)));
+    } else if (forReplica.isPresent()) {
+      LoopReplicas replicas = ownerOf(forReplica.get().partition());
+      onLoop(replicas.loop(), () -> reply.accept(forReplica.get().respond(replicas)));
     } else {
       brokerRequests.handle(request.request(), reply);
     }

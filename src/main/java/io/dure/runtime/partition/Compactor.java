@@ -5,9 +5,12 @@ import io.dure.log.compaction.Compaction;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LogFileTask;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.peer.BrokerRequests;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
@@ -19,6 +22,9 @@ import org.slf4j.LoggerFactory;
  * Compacts the logs of one event loop, one at a time, always the log whose compaction is worth
  * most. Every replica compacts its own log, below the high watermark that it knows. Accessed only
  * from that loop.
+ *
+ * <p>Before each compaction the other replicas are asked how far they have compacted, because
+ * tombstones and markers are purged only below that offset; see {@link io.dure.log.PurgeGuard}.
  *
  * <p>Background tasks read and write the segments, about 1 MiB at a time with a pause after it, so
  * that flushes are not delayed. Only the swap of a finished segment runs on the loop.
@@ -33,9 +39,15 @@ final class Compactor {
   private static final long PAUSE_MS = 5;
 
   private final LoopContext context;
+  private final BrokerRequests brokerRequests;
   private final LongSupplier everyMs;
   private final Supplier<Collection<ReplicaHost>> hosts;
   private final Set<ReplicaHost> uncompactable = new HashSet<>(0);
+
+  /** The offset to which a log has to be compacted before it can repair another replica. */
+  private final Map<ReplicaHost, Long> requestedEnds = new HashMap<>(0);
+
+  private boolean awaitingReplicas;
   private Optional<Running> running = Optional.empty();
   private long nextCheckMs = Long.MIN_VALUE;
 
@@ -44,18 +56,32 @@ final class Compactor {
   /**
    * @param everyMs current period of the search for a log to compact
    */
-  Compactor(LoopContext context, LongSupplier everyMs, Supplier<Collection<ReplicaHost>> hosts) {
+  Compactor(
+      LoopContext context,
+      BrokerRequests brokerRequests,
+      LongSupplier everyMs,
+      Supplier<Collection<ReplicaHost>> hosts) {
     this.context = context;
+    this.brokerRequests = brokerRequests;
     this.everyMs = everyMs;
     this.hosts = hosts;
   }
 
+  /** Has the log compacted up to {@code end} (exclusive), however little of it is dirty. */
+  void request(ReplicaHost host, long end) {
+    requestedEnds.merge(host, end, Math::max);
+  }
+
   void onTick(long nowMs) {
-    if (running.isPresent() || nowMs < nextCheckMs) {
+    if (awaitingReplicas || running.isPresent() || nowMs < nextCheckMs) {
       return;
     }
     nextCheckMs = nowMs + everyMs.getAsLong();
     uncompactable.retainAll(hosts.get());
+    requestedEnds
+        .entrySet()
+        .removeIf(each ->
+            each.getKey().isClosed() || each.getKey().log().cleanedEnd() >= each.getValue());
     long wallMs = context.clock().plausibleWallMs();
     Optional<ReplicaHost> best = Optional.empty();
     double most = 0;
@@ -66,19 +92,45 @@ final class Compactor {
         best = Optional.of(host);
       }
     }
-    best.ifPresent(host -> begin(host, wallMs));
+    best.ifPresent(this::askReplicas);
+  }
+
+  private void askReplicas(ReplicaHost host) {
+    awaitingReplicas = true;
+    CleanedEndRequest.lowestOfOthers(
+        host,
+        context,
+        brokerRequests,
+        cleanedByOthers -> {
+          awaitingReplicas = false;
+          if (!host.isClosed() && isCompactable(host)) {
+            begin(host, cleanedByOthers);
+          }
+        });
+  }
+
+  private boolean isCompactable(ReplicaHost host) {
+    return host.log().settings().compactionSettings().enabled()
+        && !uncompactable.contains(host)
+        && host.log().repair().damages().isEmpty();
   }
 
   private double worth(ReplicaHost host, long wallMs) {
-    if (!host.log().settings().compactionSettings().enabled()
-        || uncompactable.contains(host)
-        || !host.log().repair().damages().isEmpty()) {
+    if (!isCompactable(host)) {
       return 0;
     }
     host.groupCommitLog().rollIfOld(wallMs);
-    return context.diskSpace().acceptsReplication(mayWrite(host))
-        ? host.log().worthCompacting(host.partition().highWatermark(), wallMs)
-        : 0;
+    if (!context.diskSpace().acceptsReplication(mayWrite(host))) {
+      return 0;
+    }
+    double worth = host.log().worthCompacting(host.partition().highWatermark(), wallMs);
+    Long requestedEnd = requestedEnds.get(host);
+    if (requestedEnd == null || requestedEnd > host.partition().highWatermark()) {
+      return worth;
+    }
+    host.groupCommitLog().rollIfActive(requestedEnd - 1);
+    // The lowest priority, as the records may be too young to be compacted yet.
+    return Math.max(worth, Double.MIN_VALUE);
   }
 
   /**
@@ -104,8 +156,14 @@ final class Compactor {
     return Math.min(host.log().sizeBytes(), host.log().settings().segmentBytes());
   }
 
-  private void begin(ReplicaHost host, long wallMs) {
-    reading(host, () -> host.log().beginCompaction(host.partition().highWatermark(), wallMs))
+  private void begin(ReplicaHost host, long cleanedByOthers) {
+    long committed = host.partition().highWatermark();
+    long wallMs = context.clock().plausibleWallMs();
+    reading(
+            host,
+            () ->
+                host.log()
+                    .beginCompaction(committed, wallMs, Compaction.MOST_KEYS, cleanedByOthers))
         .flatMap(begun -> begun)
         .ifPresent(compaction -> {
           var now = new Running(host, compaction);

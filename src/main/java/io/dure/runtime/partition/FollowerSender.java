@@ -41,6 +41,7 @@ final class FollowerSender {
   private final LoopContext context;
   private final LoopReplicas loopReplicas;
   private final GroupCommitLog groupCommitLog;
+  private final PreparedCopies preparedCopies;
 
   FollowerSender(
       PartitionId id,
@@ -51,22 +52,29 @@ final class FollowerSender {
     this.context = context;
     this.loopReplicas = loopReplicas;
     this.groupCommitLog = groupCommitLog;
+    this.preparedCopies = new PreparedCopies(id, groupCommitLog.log(), loopReplicas);
   }
 
   void message(NodeId to, ReplicaMessage message) {
+    if (message instanceof ReplicaMessage.Begin || message instanceof ReplicaMessage.ResetLog) {
+      preparedCopies.invalidate(to);
+    }
     context.sender().send(to, new PeerMessage.Replication(id, message));
   }
 
   /**
    * Sends records to a follower. Returns the end (exclusive) of what was sent, or {@code
-   * wanted.from()} if nothing was: too much waits already, the records were deleted, or they are
-   * damaged and have to be repaired first. The core then asks again, or has the follower reset its
-   * log.
+   * wanted.from()} if nothing was: too much waits already, the follower is not prepared for purged
+   * records, the records were deleted, or they are damaged and have to be repaired first. The core
+   * then asks again, or has the follower reset its log.
    *
    * @param upTo the end (exclusive) of the log as the core knows it
    */
   long records(ReplicaEffect.SendRecords wanted, long upTo, PartitionImage image) {
     if (wanted.from() < startOffset() || !context.sender().hasRoom(wanted.to(), BOUND_BYTES)) {
+      return wanted.from();
+    }
+    if (!preparedCopies.maySend(wanted)) {
       return wanted.from();
     }
     Optional<BatchSpan> records;

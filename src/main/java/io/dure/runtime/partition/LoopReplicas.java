@@ -33,6 +33,7 @@ public final class LoopReplicas {
   private final CoordinatorListeners listeners;
   private final ReplicaSettings replicaSettings;
   private final EpochChecks epochs;
+  private final BrokerRequests brokerRequests;
   private final ByteBudget waitingBytes;
   private final PartitionMetrics metrics = new PartitionMetrics();
   private final AssignedReplicas assigned;
@@ -63,6 +64,7 @@ public final class LoopReplicas {
     this.listeners = listeners;
     this.replicaSettings = replicaSettings;
     this.epochs = epochs;
+    this.brokerRequests = brokerRequests;
     this.waitingBytes = new ByteBudget(context.settings().waitingBytes());
     this.assigned =
         new AssignedReplicas(context, owned, new FailedReplicas(context, metadata), this);
@@ -70,7 +72,7 @@ public final class LoopReplicas {
     this.ticker =
         new ReplicaTicker(
             this::hosts, () -> context.peerLiveness().allReachable(assigned.image().brokers()));
-    this.compactor = new Compactor(context, this::compactionCheckMs, this::hosts);
+    this.compactor = new Compactor(context, brokerRequests, this::compactionCheckMs, this::hosts);
     this.scrubber = new Scrubber(context, brokerRequests, this::hosts, metrics.scrub());
     this.loads = new LoadReporter(this, context.settings().loadRoundMs());
   }
@@ -112,6 +114,14 @@ public final class LoopReplicas {
 
   CoordinatorListeners listeners() {
     return listeners;
+  }
+
+  BrokerRequests brokerRequests() {
+    return brokerRequests;
+  }
+
+  Compactor compactor() {
+    return compactor;
   }
 
   Scrubber scrubber() {

@@ -84,6 +84,7 @@ final class ReplicaEffects {
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
       case ReplicaEffect.Leads e -> {
         partition.onLeads(e.epoch());
+        groupCommitLog.log().purgeGuard().onLeads();
         host.start().onLeads();
       }
       case ReplicaEffect.Opened e -> {

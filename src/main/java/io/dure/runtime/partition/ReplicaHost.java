@@ -318,6 +318,11 @@ public final class ReplicaHost {
     }
   }
 
+  /** See {@link Replica#discardLog}. Must not be called while the core is stepping. */
+  void discardLog() {
+    replica.discardLog().forEach(work().effects()::run);
+  }
+
   void onPeerConnected(NodeId peer) {
     if (partition.image().hasMember(peer)) {
       start.onPeerConnected(peer);

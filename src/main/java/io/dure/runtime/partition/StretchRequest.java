@@ -84,7 +84,9 @@ final class StretchRequest {
     }
     brokerRequests.request(
         candidates.getFirst(),
-        new RepairRequest(host.id(), nextOffset, damage.end(), compacted).encode(),
+        compacted
+            ? CompactedRepairRequest.of(host, nextOffset, damage.end()).encode()
+            : new RepairRequest(host.id(), nextOffset, damage.end(), false).encode(),
         context.clock().nowMs() + ANSWER_WITHIN_MS,
         context.loop(),
         this::onResponse);
@@ -95,7 +97,11 @@ final class StretchRequest {
       notFound.run();
       return;
     }
-    ByteBuffer batches = answer.orElseGet(() -> ByteBuffer.allocate(0));
+    ByteBuffer batches =
+        answer
+            .flatMap(bytes ->
+                compacted ? CompactedRepairRequest.accept(host, bytes) : Optional.of(bytes))
+            .orElseGet(() -> ByteBuffer.allocate(0));
     long end = Damage.endOf(nextOffset, batches);
     if (end > nextOffset && collected.size() <= MOST_BYTES) {
       byte[] bytes = new byte[batches.remaining()];

@@ -23,5 +23,14 @@ public final class PeerApiKey {
   /** Asks for the certificate authorities that a node trusts, or has it trust others. */
   public static final short AUTHORITIES = -6;
 
+  /** Asks how far a replica has compacted its log. */
+  public static final short CLEANED_END = -7;
+
+  /** Asks a follower whether it can continue its log with records of the leader's purged log. */
+  public static final short PREPARE_COPY = -8;
+
+  /** Asks for compacted batches to repair a log, if both logs are compacted compatibly. */
+  public static final short RECORDS_IF_COMPATIBLE = -9;
+
   private PeerApiKey() {}
 }
