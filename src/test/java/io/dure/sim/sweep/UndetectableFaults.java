@@ -1,10 +1,14 @@
 package io.dure.sim.sweep;
 
+import static io.dure.sim.sweep.Brokers.VICTIM;
+
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimRng;
+import io.dure.sim.sweep.History.Ending;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The faults of which no evidence can exist on the victim or the stale broker: the damaged disk is
@@ -14,9 +18,9 @@ import java.util.List;
  * <ol>
  *   <li>The whole data directory is replaced by a copy, and the stale broker has seen no process of
  *       the victim that started after the copy was taken.
- *   <li>After an unclean stop, the only durable copy of a log's end is lost, and everything that is
- *       lost was written in the last two seconds. That copy is the segment if the records bypass
- *       the journal, and the journal if the page cache is lost.
+ *   <li>After an unclean stop, a log that bypasses the journal loses only bytes that were written
+ *       in the last two seconds, as a torn write would.
+ *   <li>After a reboot, the journal loses its last write, but no file.
  * </ol>
  */
 final class UndetectableFaults {
@@ -32,7 +36,9 @@ final class UndetectableFaults {
     return switch (fault.kind()) {
       case NONE, FLIP, HEADER, CACHE -> false;
       case ZERO, TRUNCATE, DELETE, RESTORE ->
-          isUnseenRollback(recording, fault) || isRecentEndLost(recording, fault, damaged);
+          isUnseenRollback(recording, fault)
+              || isRecentLogEndLost(recording, fault, damaged)
+              || isLastJournalWriteLost(recording, fault, damaged);
     };
   }
 
@@ -43,41 +49,59 @@ final class UndetectableFaults {
             >= recording.processKnownToStale();
   }
 
-  private static boolean isRecentEndLost(Recording recording, Fault fault, DiskCopy damaged) {
-    if (recording.history().ending() == History.Ending.STOPPED) {
+  private static boolean isRecentLogEndLost(Recording recording, Fault fault, DiskCopy damaged) {
+    if (recording.history().ending() == Ending.STOPPED || fault.path().equals(Fault.WHOLE_DISK)) {
       return false;
     }
-    DiskCopy intact = recording.forkDisk(Brokers.VICTIM, new SimRng(0)).copyWithUnflushed();
+    boolean bypassesJournal =
+        fault.path().startsWith(PartitionFolders.METADATA)
+            || recording.history().workload() == Workload.FLUSHED;
+    DiskCopy intact = recording.forkDisk(VICTIM, new SimRng(0)).copyWithUnflushed();
     DiskCopy settled = recording.versions().at(recording.victimEndMs() - RECENT_MS);
     List<String> changed =
         intact.files().keySet().stream()
-            .filter(name -> isOnlyDurableCopy(recording.history(), name))
-            .filter(name -> !Arrays.equals(bytesOf(intact, name), bytesOf(damaged, name)))
+            .filter(Faults::isSegment)
+            .filter(name -> !keeps(new byte[0], bytesOf(intact, name), bytesOf(damaged, name)))
             .toList();
-    return !fault.path().equals(Fault.WHOLE_DISK)
+    return bypassesJournal
         && !changed.isEmpty()
         && changed.stream()
-            .allMatch(name ->
-                keepsSettledBytes(
-                    bytesOf(settled, name), bytesOf(intact, name), bytesOf(damaged, name)));
+            .allMatch(name -> keeps(new byte[0], bytesOf(settled, name), bytesOf(damaged, name)));
   }
 
-  private static boolean isOnlyDurableCopy(History history, String file) {
-    if (Faults.isSegment(file)) {
-      return file.startsWith(PartitionFolders.METADATA) || !history.workload().isJournaled();
+  private static boolean isLastJournalWriteLost(
+      Recording recording, Fault fault, DiskCopy damaged) {
+    if (recording.history().ending() != Ending.REBOOTED
+        || !damaged.files().containsKey(fault.path())) {
+      return false;
     }
-    return file.startsWith("journal.") && history.ending() == History.Ending.REBOOTED;
-  }
-
-  /** Whether the fault has spared all written sectors and bytes that are not recent. */
-  private static boolean keepsSettledBytes(byte[] settled, byte[] intact, byte[] damaged) {
-    for (int i = 0; i < Math.min(settled.length, intact.length); i++) {
-      byte now = i < damaged.length ? damaged[i] : 0;
-      if (settled[i] != 0 && settled[i] == intact[i] && now != intact[i]) {
-        return false;
+    List<DiskVersions.Version> versions = recording.versions().all();
+    for (int i = versions.size() - 1; i > 0; i--) {
+      DiskCopy before = versions.get(i - 1).content();
+      DiskCopy after = versions.get(i).content();
+      List<String> written =
+          after.files().keySet().stream()
+              .filter(name -> name.startsWith("journal."))
+              .filter(name -> !Arrays.equals(bytesOf(before, name), bytesOf(after, name)))
+              .toList();
+      if (!written.isEmpty()) {
+        String name = fault.path();
+        return versions.get(i).timeMs() > recording.victimEndMs() - RECENT_MS
+            && written.contains(name)
+            && !keeps(bytesOf(before, name), bytesOf(after, name), bytesOf(damaged, name));
       }
     }
-    return true;
+    return false;
+  }
+
+  /** Whether {@code damaged} has every byte in which {@code after} differs from {@code before}. */
+  private static boolean keeps(byte[] before, byte[] after, byte[] damaged) {
+    return IntStream.range(0, after.length)
+        .allMatch(i -> after[i] == byteAt(before, i) || after[i] == byteAt(damaged, i));
+  }
+
+  private static byte byteAt(byte[] bytes, int position) {
+    return position < bytes.length ? bytes[position] : 0;
   }
 
   private static byte[] bytesOf(DiskCopy copy, String name) {
