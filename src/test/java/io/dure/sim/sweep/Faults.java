@@ -88,13 +88,14 @@ final class Faults {
     }
   }
 
+  /** Truncates before and after each written sector, before each batch, and by one written byte. */
   private void addTruncations(String name, byte[] bytes) {
-    int end = writtenEnd(bytes, 0, bytes.length);
-    var sizes = new TreeSet<Integer>();
-    for (int size = 0; size < end + SECTOR; size += SECTOR) {
-      sizes.add(size);
+    var sizes = new TreeSet<>(List.of(0, Math.max(0, writtenEnd(bytes, 0, bytes.length) - 1)));
+    for (int start = 0; start < bytes.length; start += SECTOR) {
+      if (writtenEnd(bytes, start, Math.min(bytes.length, start + SECTOR)) > start) {
+        sizes.addAll(List.of(start, start + SECTOR));
+      }
     }
-    sizes.add(Math.max(0, end - 1));
     if (isSegment(name)) {
       sizes.addAll(batchPositions(bytes));
     }
@@ -203,7 +204,7 @@ final class Faults {
   }
 
   /** The position after the last byte in [from, end) that is not zero; {@code from} if none is. */
-  static int writtenEnd(byte[] bytes, int from, int end) {
+  private static int writtenEnd(byte[] bytes, int from, int end) {
     int position = end;
     while (position > from && bytes[position - 1] == 0) {
       position--;

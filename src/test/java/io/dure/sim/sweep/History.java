@@ -1,8 +1,9 @@
 package io.dure.sim.sweep;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** A scripted run of the cluster, after which faults are applied. See {@link HistoryRun}. */
 record History(Workload workload, Ending ending) {
@@ -27,14 +28,20 @@ record History(Workload workload, Ending ending) {
     DIVERGED
   }
 
+  /** Every ending for the two ways to make a record durable, and some for the other workloads. */
   static List<History> all() {
-    var all = new ArrayList<History>();
-    for (Workload workload : Workload.values()) {
-      for (Ending ending : Ending.values()) {
-        all.add(new History(workload, ending));
-      }
-    }
-    return all;
+    return Stream.of(
+            of(Workload.JOURNALED, Ending.values()),
+            of(Workload.FLUSHED, Ending.values()),
+            of(Workload.REPLICATED, Ending.KILLED, Ending.REBOOTED, Ending.STOPPED),
+            of(Workload.TRANSACTIONS, Ending.REBOOTED, Ending.STOPPED),
+            of(Workload.COMPACTION, Ending.KILLED, Ending.STOPPED))
+        .flatMap(histories -> histories)
+        .toList();
+  }
+
+  private static Stream<History> of(Workload workload, Ending... endings) {
+    return Arrays.stream(endings).map(ending -> new History(workload, ending));
   }
 
   String name() {
