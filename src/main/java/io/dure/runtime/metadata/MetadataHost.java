@@ -221,6 +221,10 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     return committed;
   }
 
+  MetadataScrubber scrubber() {
+    return scrub;
+  }
+
   MetadataFollowers followers() {
     return followers;
   }

@@ -1,5 +1,6 @@
 package io.dure.runtime.metadata;
 
+import io.dure.base.DiskException;
 import io.dure.log.Damage;
 import io.dure.log.PartitionLog;
 import io.dure.log.SegmentScrub;
@@ -7,6 +8,7 @@ import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ScrubTask;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,9 @@ final class MetadataScrubber {
   private long nextMs;
   private boolean repeatSoon;
 
+  /** The error of a read for a follower, until a scrub has ended after it. */
+  private Optional<DiskException> failedRead = Optional.empty();
+
   /**
    * @param committed returns the end (exclusive) of the log that the image covers
    */
@@ -52,8 +57,19 @@ final class MetadataScrubber {
     this.nextMs = context.clock().nowMs() + Math.min(ScrubTask.FIRST_AFTER_MS, everyMs);
   }
 
+  /**
+   * Starts a scrub with the next tick, even if periodic scrubs are disabled, because a follower
+   * needs records that are corrupt.
+   */
+  void onCorruptRead(DiskException failure) {
+    if (nextMs != Long.MAX_VALUE) {
+      failedRead = Optional.of(failure);
+      nextMs = context.clock().nowMs();
+    }
+  }
+
   void onTick(long nowMs) {
-    if (everyMs > 0 && nowMs >= nextMs && groupCommitLog.isIdle()) {
+    if ((everyMs > 0 || failedRead.isPresent()) && nowMs >= nextMs && groupCommitLog.isIdle()) {
       log.releaseIdleResources(); // moves the recovery point, up to which the log is read, to its
       // end
       nextMs = Long.MAX_VALUE;
@@ -84,6 +100,7 @@ final class MetadataScrubber {
                 nextMs =
                     context.clock().nowMs() + (repeatSoon ? Math.min(AGAIN_MS, everyMs) : everyMs);
                 repeatSoon = false;
+                failedRead = Optional.empty();
               } else {
                 segmentAt(Math.max(segment.end(), log.history().start()));
               }
@@ -91,7 +108,13 @@ final class MetadataScrubber {
   }
 
   private void found(Damage damage) {
-    if (damage.end() > committed.getAsLong() || !log.repair().noteDamage(damage)) {
+    if (damage.end() > committed.getAsLong()) {
+      // No snapshot can replace these records, so this leader can never commit them.
+      failedRead.ifPresent(
+          why -> context.fatal().stop("the metadata log failed: " + why.getMessage(), why));
+      return;
+    }
+    if (!log.repair().noteDamage(damage)) {
       return;
     }
     if (log.repair().neededFrom(damage) == damage.end()) {

@@ -59,13 +59,14 @@ final class MetadataSnapshotter {
     this.install = install;
   }
 
-  /** Takes a snapshot if enough records were committed since the last one. */
-  void takeIfDue() {
+  /** Takes a snapshot if enough records were committed since the last one; true if so. */
+  boolean takeIfDue() {
     if (writing || image.get().endOffset() - end < context.settings().snapshotRecords()) {
-      return;
+      return false;
     }
     long keepFrom = end;
     take(() -> dropLogBefore(keepFrom));
+    return true;
   }
 
   /**

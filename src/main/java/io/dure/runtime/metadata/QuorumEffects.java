@@ -1,6 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.Check;
+import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
@@ -104,15 +105,9 @@ final class QuorumEffects {
         }
         send(e.to(), e.message());
       }
-      case ReplicaEffect.SendRecords e -> {
-        BatchSpan records =
-            groupCommitLog
-                .readForPush(e.from(), quorum.replica().history().end(), true)
-                .orElseThrow();
-        send(e.to(), new ReplicaMessage.Append(e.epoch(), records, e.highWatermark()));
-        host.onNext(
-            new QuorumEvent.ForReplica(new ReplicaEvent.Sent(e.to(), e.epoch(), records.end())));
-      }
+      case ReplicaEffect.SendRecords e ->
+          host.onNext(
+              new QuorumEvent.ForReplica(new ReplicaEvent.Sent(e.to(), e.epoch(), sendRecords(e))));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
       case ReplicaEffect.Leads e -> {
         ledEpoch = e.epoch();
@@ -130,14 +125,37 @@ final class QuorumEffects {
     }
   }
 
+  /**
+   * Returns the end (exclusive) of the records that were sent. If they are corrupt, none are sent:
+   * the core asks again until a snapshot has replaced them.
+   */
+  private long sendRecords(ReplicaEffect.SendRecords wanted) {
+    BatchSpan records;
+    try {
+      records =
+          groupCommitLog
+              .readForPush(wanted.from(), quorum.replica().history().end(), true)
+              .orElseThrow();
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      host.scrubber().onCorruptRead(e);
+      return wanted.from();
+    }
+    send(wanted.to(), new ReplicaMessage.Append(wanted.epoch(), records, wanted.highWatermark()));
+    return records.end();
+  }
+
   private void send(NodeId to, ReplicaMessage message) {
     context.sender().send(to, new PeerMessage.Replication(PartitionId.METADATA, message));
   }
 
   private void onCommitted(long end) {
     highWatermark = Math.max(highWatermark, end); // a snapshot may cover more
-    if (host.committed().applyTo(groupCommitLog.log(), end)) {
-      snapshotter.takeIfDue();
+    if (host.committed().applyTo(groupCommitLog.log(), end) && snapshotter.takeIfDue()) {
+      // A voter whose log has lost records that its snapshot covers must not be elected.
+      durableEnd.write(quorum.replica().committedDurableEnd());
     }
     controller.onCommitted(end);
   }

@@ -1,0 +1,84 @@
+package io.dure.runtime.metadata;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.NodeId;
+import io.dure.runtime.storage.PartitionFolders;
+import io.dure.sim.SimClient;
+import io.dure.sim.SimCluster;
+import io.dure.sim.SimDisk;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A voter whose metadata log is corrupt in records that its snapshot covers. */
+class CorruptMetadataLogTest {
+  private static final NodeId ABSENT = new NodeId(1);
+  private static final NodeId DAMAGED = new NodeId(2);
+  private static final NodeId LAGGING = new NodeId(3);
+  private static final String SEGMENT = PartitionFolders.METADATA + "/00000000000000000000.log";
+  private static final int SNAPSHOT_RECORDS = 30;
+
+  private final SimCluster cluster =
+      new SimCluster(1, 3, 1)
+          .tuned(settings ->
+              settings
+                  .withSnapshotRecords(SNAPSHOT_RECORDS)
+                  .withScrubEveryMs(0)
+                  .withUncleanRestartWaitMs(0))
+          .startAll();
+  private final SimClient client = new SimClient(cluster);
+
+  /** The positions are those of the base offset, the epoch and the CRC of a batch. */
+  @ParameterizedTest
+  @ValueSource(ints = {7, 15, 20})
+  void leaderSendsSnapshotInsteadOfCorruptRecords(int positionInBatch) {
+    client.awaitServing();
+    cluster.stop(LAGGING);
+    client.createTopic("first", 1, 2);
+    SimDisk disk = cluster.disk(DAMAGED);
+    cluster.runForMs(100);
+    long batch = cluster.node(DAMAGED).metadataHost().log().sizeBytes();
+    assertThat(cluster.node(DAMAGED).image().endOffset()).isLessThan(SNAPSHOT_RECORDS - 5);
+    for (int i = 0; cluster.node(DAMAGED).image().endOffset() < SNAPSHOT_RECORDS; i++) {
+      client.createTopic("t" + i, 1, 2);
+    }
+    cluster.runForMs(100);
+    cluster.stop(ABSENT);
+    cluster.stop(DAMAGED);
+    disk.flipBit(SEGMENT, batch + positionInBatch, 0);
+
+    cluster.start(DAMAGED);
+    cluster.start(LAGGING);
+    cluster.runForMs(5_000);
+
+    assertThat(cluster.sim(DAMAGED).fatal()).isEmpty();
+    assertThat(cluster.node(LAGGING).isServing()).isTrue();
+    assertThat(cluster.node(LAGGING).image().topic("t0")).isPresent();
+  }
+
+  @Test
+  void voterWhoseLogEndsBeforeItsOwnSnapshotIsIncomplete() {
+    client.awaitServing();
+    cluster.stop(LAGGING);
+    cluster.runForMs(3_000);
+    long sizeBeforeLastTopic = 0;
+    for (int i = 0; cluster.node(DAMAGED).image().endOffset() < SNAPSHOT_RECORDS; i++) {
+      sizeBeforeLastTopic = cluster.node(DAMAGED).metadataHost().log().sizeBytes();
+      client.createTopic("t" + i, 1, 2);
+      cluster.runForMs(20);
+    }
+    cluster.kill(ABSENT);
+    cluster.kill(DAMAGED);
+    cluster.disk(DAMAGED).cutShort(SEGMENT, sizeBeforeLastTopic);
+
+    cluster.start(DAMAGED);
+    cluster.start(LAGGING);
+    cluster.runForMs(5_000);
+
+    assertThat(cluster.sim(DAMAGED).fatal()).isEmpty();
+    assertThat(cluster.node(DAMAGED).metadataHost().isIncomplete()).isTrue();
+    cluster.start(ABSENT);
+    client.awaitServing();
+  }
+}
