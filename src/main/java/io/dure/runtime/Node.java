@@ -9,6 +9,7 @@ import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.controller.ControllerSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.Feature;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.quorum.QuorumSettings;
@@ -78,6 +79,7 @@ public final class Node {
       new ConcurrentHashMap<>();
   private final PeerEventRouter peerEvents;
   private final ImagePublisher images;
+  private volatile Executor storageUpgradeGate = Runnable::run;
   private volatile boolean closed;
 
   /**
@@ -246,7 +248,19 @@ public final class Node {
   // ---- metadata ----
 
   private void onPublished(ClusterImage image) {
+    if (image.level(Feature.STORAGE_VERSION) >= 1 && !states.isUpgradeRequested()) {
+      storageUpgradeGate.execute(states::upgrade);
+    }
     images.publish(image);
+  }
+
+  /**
+   * Sets the executor that runs the conversion of the data directory to storage version 2. It must
+   * first make earlier releases reject the directory. A task that it drops is submitted again with
+   * the next image.
+   */
+  public void setStorageUpgradeGate(Executor gate) {
+    storageUpgradeGate = gate;
   }
 
   /** The processes that have used a data folder, for a folder that no node uses now. */

@@ -21,17 +21,24 @@ import java.util.stream.Collectors;
  * @param cluster empty until the cluster is formed
  * @param voters of the metadata quorum; empty until they are known
  * @param members addresses of the other brokers, for the next start
+ * @param version of the data directory's format: 2 once it may hold files of storage version 2, so
+ *     that earlier releases reject it
  */
 record MetaProperties(
-    NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members) {
+    NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members, int version) {
   static final String NAME = "meta.properties";
   static final String FRESH = "meta.properties.new";
-  private static final String VERSION = "1";
+  private static final List<String> VERSIONS = List.of("1", "2");
   private static final int MAX_BYTES = 1 << 20;
 
   MetaProperties {
     voters = List.copyOf(voters);
     members = List.copyOf(members);
+  }
+
+  /** The identity of a data directory of version 1, which every release reads. */
+  MetaProperties(NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members) {
+    this(node, cluster, voters, members, 1);
   }
 
   /**
@@ -79,10 +86,10 @@ record MetaProperties(
                   properties.getProperty("cluster.id"),
                   properties.getProperty("node.id", properties.getProperty("broker.id", "?"))));
     }
-    if (!version.equals(VERSION)) {
+    if (!VERSIONS.contains(version)) {
       throw new ConfigException(
           "the data folder %s is of format %s, but this release reads format %s; start the release that wrote it, or choose another folder with --data"
-              .formatted(path, version, VERSION));
+              .formatted(path, version, String.join(" or ", VERSIONS)));
     }
   }
 
@@ -100,7 +107,8 @@ record MetaProperties(
         new NodeId(Integer.parseInt(node)),
         cluster.isEmpty() ? Optional.empty() : Optional.of(UUID.fromString(cluster)),
         voters,
-        items(properties, "members"));
+        items(properties, "members"),
+        Integer.parseInt(properties.getProperty("version")));
   }
 
   private static List<String> items(Properties properties, String key) {
@@ -111,9 +119,9 @@ record MetaProperties(
   /** Replaces the file atomically; durable on return. */
   void write(Disk disk) {
     String text =
-        "version=%s\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\n"
+        "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\n"
             .formatted(
-                VERSION,
+                version,
                 node.value(),
                 cluster.map(UUID::toString).orElse(""),
                 voters.stream().map(id -> "" + id.value()).collect(Collectors.joining(",")),
@@ -128,14 +136,18 @@ record MetaProperties(
   }
 
   MetaProperties withVoters(List<NodeId> known) {
-    return new MetaProperties(node, cluster, known, members);
+    return new MetaProperties(node, cluster, known, members, version);
   }
 
   MetaProperties withCluster(UUID id) {
-    return new MetaProperties(node, Optional.of(id), voters, members);
+    return new MetaProperties(node, Optional.of(id), voters, members, version);
   }
 
   MetaProperties withMembers(List<String> addresses) {
-    return new MetaProperties(node, cluster, voters, addresses);
+    return new MetaProperties(node, cluster, voters, addresses, version);
+  }
+
+  MetaProperties upgraded() {
+    return new MetaProperties(node, cluster, voters, members, 2);
   }
 }

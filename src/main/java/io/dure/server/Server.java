@@ -243,6 +243,11 @@ final class Server {
         security.answering(
             this::takeUpCertificates, console.connect(nodes, apis.dispatcher().forNodes(home))));
     handlers = Optional.of(apis);
+    fresh.setStorageUpgradeGate(upgrade ->
+        post(() -> {
+          remember(identity.meta().upgraded());
+          upgrade.run();
+        }));
     fresh.onImage(this::exitOnUnsupportedFeatureLevel);
     fresh.onImage(console::onImage);
     fresh.onImage(image -> post(() -> onImage(image)));

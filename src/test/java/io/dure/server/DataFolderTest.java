@@ -83,9 +83,9 @@ class DataFolderTest {
 
   @Test
   void aFolderOfAnotherFormatIsRefused() throws Exception {
-    meta("version=2\nnode.id=1\ncluster.id=\nvoters=\nmembers=\n");
+    meta("version=3\nnode.id=1\ncluster.id=\nvoters=\nmembers=\n");
 
-    refusedWith("format 2", "reads format 1");
+    refusedWith("format 3", "reads format 1 or 2");
   }
 
   @Test

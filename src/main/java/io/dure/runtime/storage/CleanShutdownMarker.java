@@ -33,7 +33,7 @@ record CleanShutdownMarker(UUID process, long statesBytes, int statesChecksum) {
 
   /** Empty if the file is missing, torn or damaged. */
   static Optional<CleanShutdownMarker> read(Disk disk) {
-    ByteBuffer bytes = contents(disk, FILE);
+    ByteBuffer bytes = AppendFile.contents(disk, FILE);
     if (bytes.remaining() != BYTES
         || bytes.getInt(BYTES - 4) != checksum(bytes.slice(0, BYTES - 4))
         || bytes.getInt() != VERSION) {
@@ -61,18 +61,6 @@ record CleanShutdownMarker(UUID process, long statesBytes, int statesChecksum) {
     if (disk.exists(FILE)) {
       disk.delete(FILE);
       disk.flushFolder("");
-    }
-  }
-
-  /** The whole content of a file; no bytes if it does not exist. */
-  static ByteBuffer contents(Disk disk, String name) {
-    if (!disk.exists(name)) {
-      return ByteBuffer.allocate(0);
-    }
-    try (DiskFile file = disk.open(name)) {
-      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-      file.read(0, bytes);
-      return bytes.flip();
     }
   }
 

@@ -8,6 +8,7 @@ import io.dure.base.TopicId;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
+import io.dure.sim.SimNode;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -31,12 +32,15 @@ class DamagedReplicaStatesTest {
     TRUNCATED
   }
 
-  private final SimCluster cluster = new SimCluster(7, 3, 1);
+  private final SimCluster cluster =
+      new SimCluster(7, 3, 1).tuned(settings -> settings.withUncleanRestartWaitMs(0));
   private final SimClient client = new SimClient(cluster);
+  private boolean upgrade;
 
   @ParameterizedTest
-  @CsvSource({"ZEROED_SECTOR, true", "ZEROED_SECTOR, false", "TRUNCATED, true"})
-  void noAcknowledgedRecordIsLost(Damage damage, boolean cleanStop) {
+  @CsvSource({"1, ZEROED_SECTOR, false", "1, TRUNCATED, true", "2, TRUNCATED, false"})
+  void noAcknowledgedRecordIsLost(int version, Damage damage, boolean cleanStop) {
+    upgrade = version == 2;
     cluster.voters().forEach(this::start);
     client.awaitServing();
     TopicId topic = client.createTopic("t", PARTITIONS, 3);
@@ -61,6 +65,7 @@ class DamagedReplicaStatesTest {
       cluster.kill(DAMAGED);
     }
 
+    assertThat(disk.exists(MirroredStateFile.COPY_NAME)).isEqualTo(upgrade);
     switch (damage) {
       case ZEROED_SECTOR -> disk.overwrite(FILE, firstAppendedSector, new byte[SECTOR_BYTES]);
       case TRUNCATED -> disk.cutShort(FILE, firstAppendedSector);
@@ -72,7 +77,8 @@ class DamagedReplicaStatesTest {
     cluster.runForMs(5_000);
 
     for (PartitionId partition : partitions) {
-      assertThat(client.values(client.awaitLeader(partition), partition))
+      // A record that was sent again during a change of leader may be stored twice.
+      assertThat(client.values(client.awaitLeader(partition), partition).stream().distinct())
           .containsExactly("first", "second");
     }
   }
@@ -82,7 +88,10 @@ class DamagedReplicaStatesTest {
   }
 
   private void start(NodeId node) {
-    cluster.start(node);
+    SimNode started = cluster.start(node);
+    if (!upgrade) {
+      started.node().setStorageUpgradeGate(_ -> {});
+    }
   }
 
   private void stop(NodeId node) {

@@ -1,0 +1,79 @@
+package io.dure.runtime.storage;
+
+import io.dure.base.Disk;
+import io.dure.base.DiskFile;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/**
+ * A file in the root of the data directory that is replaced as a whole and then appended to. All
+ * methods block; not thread-safe.
+ */
+final class AppendFile {
+  /** The file is extended by so many zeros at a time, which makes flushes about twice as fast. */
+  private static final int FILL_BYTES = 64 << 10;
+
+  private final Disk disk;
+  private final String name;
+  private Optional<DiskFile> file = Optional.empty();
+  private int end;
+  private int filledTo;
+
+  AppendFile(Disk disk, String name) {
+    this.disk = disk;
+    this.name = name;
+  }
+
+  /** The whole content of a file; no bytes if it does not exist. */
+  static ByteBuffer contents(Disk disk, String name) {
+    if (!disk.exists(name)) {
+      return ByteBuffer.allocate(0);
+    }
+    try (DiskFile file = disk.open(name)) {
+      ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+      file.read(0, bytes);
+      return bytes.flip();
+    }
+  }
+
+  /** The position of the next append. */
+  int end() {
+    return end;
+  }
+
+  /** Replaces the file atomically. That is durable once the caller has flushed the directory. */
+  void replace(ByteBuffer bytes) {
+    String next = name + ".next";
+    if (disk.exists(next)) {
+      disk.delete(next);
+      disk.flushFolder(""); // or a power cut could apply the rename below to this leftover
+    }
+    try (DiskFile written = disk.open(next)) {
+      written.write(0, bytes.duplicate());
+      written.flush();
+    }
+    disk.rename(next, name);
+    close();
+    file = Optional.of(disk.open(name));
+    end = bytes.remaining();
+    filledTo = end;
+  }
+
+  /** Appends without a flush, and returns the file to be flushed. */
+  DiskFile append(ByteBuffer bytes) {
+    DiskFile open = file.orElseThrow();
+    int newEnd = end + bytes.remaining();
+    if (newEnd > filledTo) {
+      open.write(filledTo, ByteBuffer.allocate(newEnd + FILL_BYTES - filledTo));
+      filledTo = newEnd + FILL_BYTES;
+    }
+    open.write(end, bytes.duplicate());
+    end = newEnd;
+    return open;
+  }
+
+  void close() {
+    file.ifPresent(DiskFile::close);
+    file = Optional.empty();
+  }
+}
