@@ -26,9 +26,14 @@ public record Damage(
     long from,
     long end,
     String flaw) {
-  /** Whether the batches are intact and fill exactly this stretch. */
-  boolean isFilledBy(ByteBuffer batches) {
-    return batches.remaining() == sizeBytes && endOf(from, batches) == end;
+  /** The byte of the file after the stretch. */
+  int endPosition() {
+    return position + sizeBytes;
+  }
+
+  /** Whether the batches are intact, and have the offsets and epochs of this stretch. */
+  boolean isCoveredBy(ByteBuffer batches, EpochHistory history) {
+    return endOf(from, batches, history) == end;
   }
 
   /**
@@ -36,10 +41,14 @@ public record Damage(
    * do not begin there, or one of them is damaged.
    */
   public static long endOf(long start, ByteBuffer batches) {
+    return endOf(start, batches, EpochHistory.EMPTY);
+  }
+
+  private static long endOf(long start, ByteBuffer batches, EpochHistory history) {
     long next = start;
     int at = batches.position();
     while (at < batches.limit()) {
-      if (!BatchCheck.flaw(batches, at, batches.limit() - at, next, EpochHistory.EMPTY).isEmpty()) {
+      if (!BatchCheck.flaw(batches, at, batches.limit() - at, next, history).isEmpty()) {
         return -1;
       }
       next = BatchFormat.endOffset(batches, at);

@@ -2,7 +2,9 @@ package io.dure.log;
 
 import io.dure.base.DiskException;
 import io.dure.log.segment.Segment;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -45,6 +47,13 @@ final class DamagedStretches {
   List<Damage> all() {
     removeIf(each -> !isHeld(each));
     return log.damages;
+  }
+
+  /** The last stretch of {@code segment} that ends at or before {@code offset}. */
+  Optional<Damage> lastBefore(Segment segment, long offset) {
+    return all().stream()
+        .filter(damage -> damage.segment() == segment.base() && damage.end() <= offset)
+        .max(Comparator.comparingLong(Damage::end));
   }
 
   private boolean isHeld(Damage damage) {

@@ -7,7 +7,6 @@ import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EmptyBatch;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.segment.BatchCursor;
-import io.dure.log.segment.BatchReader;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.segment.TimedOffset;
@@ -30,30 +29,18 @@ final class LogReader {
   /**
    * Reads whole batches from the one that holds {@code offset}: the first however large it is, then
    * as many as fit {@code maxBytes}, all ending at or before {@code endExclusive}; empty if there
-   * is none. Bytes that this process has not written are verified first.
+   * is none. Their headers are verified, and so are the checksums of those that this process has
+   * not written.
    *
    * @throws io.dure.base.DiskException if they are damaged
    */
   LogSlice read(long offset, int maxBytes, long endExclusive) {
     LogSlice slice = locate(offset, maxBytes, endExclusive);
-    Segment segment = body.segments.get(body.indexOf(slice.from()));
-    if (slice.sizeBytes() > 0) {
-      segment.readCheck().verify(slice, body.history());
-    } else if (offset < Math.min(endExclusive, body.history().end())) {
-      // The batch at this offset ends past the limit. Verify that, as a damaged header looks the
-      // same.
-      new BatchReader(
-              slice.file(),
-              (int) slice.position(),
-              segment.sizeBytes(),
-              BatchCheck.ANY_OFFSET,
-              body.history())
-          .next();
-    }
+    body.segments.get(body.indexOf(offset)).readCheck().verify(slice, body.history());
     return slice;
   }
 
-  /** As {@link #read}, but verifies nothing; the caller does. */
+  /** As {@link #read}, but verifies only the headers. */
   LogSlice locate(long offset, int maxBytes, long endExclusive) {
     checkReadable(offset);
     return body.reading(() -> find(offset, maxBytes, endExclusive));
@@ -83,7 +70,7 @@ final class LogReader {
       return false;
     }
     long end = slice.position() + slice.sizeBytes();
-    var cursor = new BatchCursor(slice.file(), slice.position(), end);
+    var cursor = new BatchCursor(slice.file(), slice.position(), end, slice.from());
     while (cursor.next()) {
       if (cursor.nextPosition() - cursor.position() > BatchFormat.HEADER_BYTES) {
         return false;
@@ -94,8 +81,8 @@ final class LogReader {
 
   private static LogSlice lastBatch(LogSlice empty) {
     long end = empty.position() + empty.sizeBytes();
-    var cursor = new BatchCursor(empty.file(), end - BatchFormat.HEADER_BYTES, end);
-    Check.that(cursor.next(), "no batch where one was found");
+    BatchCursor cursor =
+        new BatchCursor(empty.file(), empty.position(), end, empty.from()).seek(empty.end() - 1);
     return new LogSlice(
         empty.file(),
         cursor.position(),
@@ -107,24 +94,10 @@ final class LogReader {
   private LogSlice find(long offset, int maxBytes, long endExclusive) {
     long end =
         body.damagedStretches().readableTo(offset, Math.min(endExclusive, body.history().end()));
-    int i = body.indexOf(offset);
-    Segment segment = body.segments.get(i);
-    if (offset >= end) {
-      return new LogSlice(segment.file(), 0, 0, offset, offset);
-    }
-    long segmentEnd = body.endOf(i);
-    Optional<RecentAppends.Entry> start = body.recentAt(offset);
-    int first = start.isPresent() ? start.get().position() : locate(segment, offset, segmentEnd);
-    int last = end >= segmentEnd ? segment.sizeBytes() : positionOfEnd(segment, end, segmentEnd);
-    if (last <= first) {
-      return new LogSlice(segment.file(), first, 0, offset, offset);
-    }
-    if (last - first > maxBytes) {
-      last = lastBoundary(segment, first, (long) first + Math.max(0, maxBytes), last);
-    }
-    long from = start.isPresent() ? offset : firstOffsetAt(segment, first);
-    return new LogSlice(
-        segment.file(), first, last - first, from, offsetAt(segment, last, segmentEnd, end));
+    int index = body.indexOf(offset);
+    return offset < end
+        ? new HeaderWalk(body, index).slice(offset, maxBytes, end)
+        : new LogSlice(body.segments.get(index).file(), 0, 0, offset, offset);
   }
 
   /**
@@ -188,16 +161,14 @@ final class LogReader {
     if (offset == segment.base()) {
       return 0;
     }
-    int position = body.reading(() -> locate(segment, offset, body.endOf(index)));
-    long boundary = firstOffsetAt(segment, position);
+    BatchCursor batch = body.reading(() -> new HeaderWalk(body, index).seek(offset));
+    long boundary = batch.baseOffset();
     if (boundary != offset) {
       // Throws if the batch is damaged: a changed header may claim offsets that it never had.
-      new BatchReader(
-              segment.file(), position, segment.sizeBytes(), BatchCheck.ANY_OFFSET, body.history())
-          .next();
+      batch.verify();
     }
     Check.that(boundary == offset, "cut to %d within the batch at %d", offset, boundary);
-    return position;
+    return (int) batch.position();
   }
 
   /**
@@ -209,79 +180,9 @@ final class LogReader {
     if (offset == segment.base() || offset == body.history().end()) {
       return offset;
     }
-    return body.reading(() -> firstOffsetAt(segment, locate(segment, offset, body.endOf(index))));
-  }
-
-  /** The byte position of the batch that holds {@code offset}. */
-  private int locate(Segment segment, long offset, long segmentEnd) {
-    var cursor =
-        new BatchCursor(
-            segment.file(), segment.positionBefore(offset, body.settings()), segment.sizeBytes());
-    while (cursor.next()) {
-      if (cursor.endOffset() > offset) {
-        if (cursor.baseOffset() > offset) {
-          throw BatchCursor.corrupt(
-              segment.file(),
-              cursor.position(),
-              "offset " + cursor.baseOffset() + " where " + offset + " was looked for");
-        }
-        return (int) cursor.position();
-      }
-    }
-    throw BatchCursor.corrupt(
-        segment.file(), segment.sizeBytes(), "ends before offset " + offset + " of " + segmentEnd);
-  }
-
-  /**
-   * The byte position after the last batch that ends at or before {@code end}, which lies within
-   * the segment.
-   */
-  private int positionOfEnd(Segment segment, long end, long segmentEnd) {
-    if (end <= segment.base()) {
-      return 0;
-    }
-    Optional<RecentAppends.Entry> hit = body.recentAt(end);
-    return hit.isPresent() && hit.get().segment() == segment
-        ? hit.get().position()
-        : locate(segment, end, segmentEnd);
-  }
-
-  /**
-   * The last batch boundary at or before {@code limit}, but at least the end of the batch at {@code
-   * first}.
-   */
-  private int lastBoundary(Segment segment, int first, long limit, int end) {
-    int from = Math.max(first, segment.batchAtOrBefore(limit, body.settings()));
-    var cursor = new BatchCursor(segment.file(), from, end);
-    int boundary = from;
-    while (cursor.next()) {
-      if (cursor.nextPosition() > limit && boundary > first) {
-        return boundary;
-      }
-      boundary = (int) cursor.nextPosition();
-      if (boundary > limit) {
-        return boundary;
-      }
-    }
-    return boundary;
-  }
-
-  private static long firstOffsetAt(Segment segment, int position) {
-    var cursor = new BatchCursor(segment.file(), position, segment.sizeBytes());
-    Check.that(cursor.next(), "no batch where one was found");
-    return cursor.baseOffset();
-  }
-
-  /** The end offset (exclusive) of the bytes before {@code position}. */
-  private long offsetAt(Segment segment, int position, long segmentEnd, long end) {
-    if (position == segment.sizeBytes()) {
-      return segmentEnd;
-    }
-    Optional<RecentAppends.Entry> hit = body.recentAt(end);
-    if (hit.isPresent() && hit.get().segment() == segment && hit.get().position() == position) {
-      return end;
-    }
-    return firstOffsetAt(segment, position);
+    BatchCursor batch = body.reading(() -> new HeaderWalk(body, index).seek(offset));
+    batch.verifyEnd(body.endOf(index));
+    return batch.baseOffset();
   }
 
   /**

@@ -190,7 +190,7 @@ public final class LogRepair {
       return Optional.empty();
     }
     ByteBuffer bytes = deleted ? withDeleted(damage, batches, room) : batches;
-    if (!damage.isFilledBy(bytes)) {
+    if (bytes.remaining() != damage.sizeBytes() || !damage.isCoveredBy(bytes, body.history())) {
       return Optional.empty();
     }
     DiskFile file = body.segments.get(body.indexOf(damage.from())).file();
@@ -215,7 +215,7 @@ public final class LogRepair {
             : batches;
     int index = body.indexOf(damage.from());
     AbortedIndex aborted = body.reading(() -> body.aborted(index));
-    return Damage.endOf(damage.from(), bytes) == damage.end()
+    return damage.isCoveredBy(bytes, body.history())
             && SegmentRewrite.endsAborted(aborted, damage, bytes)
         ? Optional.of(new SegmentRewrite.Patch(damage, bytes))
         : Optional.empty();
@@ -255,6 +255,10 @@ public final class LogRepair {
 
   /** Marks the stretch as repaired: readers get it again. */
   public void mended(Damage damage) {
+    if (neededFrom(damage) > damage.from() && body.damagedStretches().contains(damage)) {
+      // One empty batch has replaced the deleted ones, at which index entries may point.
+      body.segments.get(body.indexOf(damage.from())).markIndexesStale();
+    }
     body.damagedStretches().mended(damage);
   }
 }

@@ -16,6 +16,7 @@ import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.DeletedFiles;
 import io.dure.log.segment.IndexVerification;
+import io.dure.log.segment.LogSlice;
 import io.dure.log.segment.Segment;
 import io.dure.log.settings.LogSettings;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,6 +54,12 @@ public final class LogState {
 
   /** Absent while the log rests. */
   private Optional<RecentAppends> recent = Optional.empty();
+
+  /** Absent until a large slice is read, and while the log rests. */
+  private Optional<RecentWalks> walks = Optional.empty();
+
+  /** Monotonic milliseconds. Without them no walk is reused. */
+  private Optional<LongSupplier> time = Optional.empty();
 
   /**
    * Segments that are no longer in the log. Their files are deleted once a durable recovery point
@@ -119,8 +127,35 @@ public final class LogState {
     return recent.flatMap(appends -> appends.startingAt(offset));
   }
 
+  void time(LongSupplier nowMs) {
+    time = Optional.of(nowMs);
+  }
+
+  /** See {@link RecentWalks#find}. */
+  Optional<RecentWalks.Walk> recentWalk(Segment segment, long offset, int maxBytes, long end) {
+    return walks.flatMap(
+        known -> known.find(segment, offset, maxBytes, end, time.orElseThrow().getAsLong()));
+  }
+
+  /**
+   * Remembers a slice whose headers were verified, if it is large.
+   *
+   * @param resumed the walk that verified its first part
+   */
+  void addWalk(Segment segment, long offset, LogSlice slice, Optional<RecentWalks.Walk> resumed) {
+    if (time.isEmpty() || slice.sizeBytes() < RecentWalks.MIN_BYTES) {
+      return;
+    }
+    if (walks.isEmpty()) {
+      walks = Optional.of(new RecentWalks());
+    }
+    long startedMs = resumed.map(RecentWalks.Walk::startedMs).orElseGet(time.get()::getAsLong);
+    walks.get().add(new RecentWalks.Walk(segment, offset, slice, startedMs));
+  }
+
   void clearRecent() {
     recent = Optional.empty();
+    walks = Optional.empty();
   }
 
   /** Frees the memory that only appends and reads need. */

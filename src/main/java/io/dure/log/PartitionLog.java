@@ -19,6 +19,7 @@ import io.dure.log.settings.LogSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * The log of one partition: record batches in segments, their leader epochs and their producers.
@@ -268,9 +269,19 @@ public final class PartitionLog implements AutoCloseable {
   // ---- read ----
 
   /**
+   * Provides monotonic time in milliseconds, with which a large read that is repeated at once need
+   * not verify the same headers again.
+   */
+  public void readTimeFrom(LongSupplier nowMs) {
+    body.time(nowMs);
+  }
+
+  /**
    * Reads whole batches from the one that holds {@code offset}: the first however large it is, then
    * as many as fit {@code maxBytes}, all ending at or before {@code endExclusive}; empty if there
-   * is none.
+   * is none. The base offset, length and leader epoch of each batch are verified.
+   *
+   * @throws io.dure.base.DiskException if a batch is corrupt
    */
   public LogSlice read(long offset, int maxBytes, long endExclusive) {
     return reads().read(offset, maxBytes, endExclusive);

@@ -90,7 +90,7 @@ public final class SegmentRewrite implements Runnable {
     for (Patch patch : patches) {
       copy(position, patch.damage().position(), offset);
       takeAll(patch.batches());
-      position = patch.damage().position() + patch.damage().sizeBytes();
+      position = patch.damage().endPosition();
       offset = patch.damage().end();
     }
     copy(position, source.sizeBytes(), offset);

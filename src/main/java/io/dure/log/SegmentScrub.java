@@ -162,11 +162,23 @@ public final class SegmentScrub implements AutoCloseable {
       return false;
     }
     int size = (int) BatchFormat.sizeBytes(chunk, inChunk);
-    if (inChunk + size <= chunk.limit()) {
-      return BatchFormat.crcMatches(chunk, inChunk, size);
+    ByteBuffer batch =
+        inChunk + size <= chunk.limit() ? chunk.slice(inChunk, size) : read(at, size);
+    return BatchCheck.flaw(batch, 0, size, BatchFormat.baseOffset(chunk, inChunk), history)
+            .isEmpty()
+        && beginsAt(at + size, BatchFormat.endOffset(chunk, inChunk));
+  }
+
+  /**
+   * Whether {@code offset} begins at this byte. After damage no chain leads to a batch, so only
+   * what follows it can confirm its base offset.
+   */
+  private boolean beginsAt(int at, long offset) {
+    if (at == sizeBytes) {
+      return offset == end;
     }
-    ByteBuffer batch = read(at, size);
-    return batch.limit() == size && BatchFormat.crcMatches(batch, 0, size);
+    ByteBuffer following = read(at, Long.BYTES);
+    return following.limit() == Long.BYTES && BatchFormat.baseOffset(following, 0) == offset;
   }
 
   /**

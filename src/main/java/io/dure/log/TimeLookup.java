@@ -48,7 +48,7 @@ final class TimeLookup {
   private Optional<TimedOffset> firstIn(Segment segment, long timestampMs, long endExclusive) {
     long from = Math.max(start, segment.offsetBefore(timestampMs, settings));
     BatchCursor cursor = cursor(segment, from);
-    while (cursor.next() && cursor.baseOffset() < endExclusive) {
+    while (next(cursor, segment) && cursor.baseOffset() < endExclusive) {
       if (cursor.maxTimestamp() >= timestampMs && cursor.endOffset() > start && !isEmpty(cursor)) {
         Optional<TimedOffset> found = firstOf(segment.file(), cursor, timestampMs);
         if (found.isPresent()) {
@@ -100,7 +100,7 @@ final class TimeLookup {
   private TimedOffset largestLeft(Segment segment, long endExclusive) {
     TimedOffset best = Segment.NO_TIME;
     BatchCursor cursor = cursor(segment, Math.max(start, segment.base()));
-    while (cursor.next() && cursor.endOffset() <= endExclusive) {
+    while (next(cursor, segment) && cursor.endOffset() <= endExclusive) {
       if (cursor.endOffset() > start
           && cursor.maxTimestamp() > best.timestampMs()
           && !isEmpty(cursor)) {
@@ -115,18 +115,20 @@ final class TimeLookup {
   }
 
   private BatchCursor cursor(Segment segment, long from) {
-    return new BatchCursor(
-        segment.file(), segment.positionBefore(from, settings), segment.sizeBytes());
+    return segment.cursorBefore(from, settings);
+  }
+
+  /** Moves to the next batch. A changed length must not hide the rest of the segment. */
+  private boolean next(BatchCursor cursor, Segment segment) {
+    boolean found = cursor.next();
+    if (!found) {
+      cursor.verifyEnd(body.endOf(body.indexOfBase(segment.base())));
+    }
+    return found;
   }
 
   private BatchCursor batchAt(Segment segment, long offset) {
-    BatchCursor cursor = cursor(segment, offset);
-    while (cursor.next()) {
-      if (cursor.endOffset() > offset) {
-        return cursor;
-      }
-    }
-    throw BatchCursor.corrupt(segment.file(), segment.sizeBytes(), "ends before offset " + offset);
+    return cursor(segment, offset).seek(offset);
   }
 
   /** Whether compaction has dropped all records of the batch. */

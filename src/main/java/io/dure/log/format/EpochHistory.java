@@ -122,12 +122,18 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     return i + 1 < entries.size() ? entries.get(i + 1).start() : end;
   }
 
+  /** The last entry that starts at or before {@code offset}, or the first one. */
   private int indexAt(long offset) {
-    for (int i = entries.size() - 1; i > 0; i--) {
-      if (entries.get(i).start() <= offset) {
-        return i;
+    int low = 0;
+    int high = entries.size() - 1;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (entries.get(middle).start() <= offset) {
+        low = middle;
+      } else {
+        high = middle - 1;
       }
     }
-    return 0;
+    return low;
   }
 }

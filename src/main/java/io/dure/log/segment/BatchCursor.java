@@ -2,31 +2,67 @@ package io.dure.log.segment;
 
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
+import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
+import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
 
 /**
  * Iterates over the batch headers (and whole transaction markers) of a segment file, between two
  * batch boundaries. Everything there was written whole and is below the log's end, so a malformed
  * batch is reported as corruption.
+ *
+ * <p>The checksum of a batch covers neither its base offset nor its length. The cursor proves both
+ * by chaining: it starts where the offset is known from another source, and each batch must begin
+ * at the offset where the previous one ends. So {@link #next} proves the base offset of the new
+ * batch and the end of the previous one; {@link #verifyEnd} proves the end of the last one.
  */
 public final class BatchCursor {
-  private static final int CHUNK_BYTES = 4096;
+  /** The size of the first read, which covers the default distance between index entries. */
+  private static final int FIRST_READ_BYTES = 4096;
+
+  /** While batches are small, each read is twice as large as the last, up to this size. */
+  private static final int MAX_READ_BYTES = 32 << 10;
+
+  /** After a batch of this size, a read for each header is cheaper than copying the records. */
+  private static final int LARGE_BATCH_BYTES = 4096;
 
   private final DiskFile file;
   private final long limit;
-  private final ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+  private ByteBuffer chunk = ByteBuffer.allocate(0);
   private long chunkStart;
   private long position;
   private long next;
+  private long nextOffset;
   private int at;
 
-  public BatchCursor(DiskFile file, long start, long limit) {
+  /**
+   * @param baseOffset the offset at which the batch at {@code start} must begin
+   */
+  public BatchCursor(DiskFile file, long start, long limit, long baseOffset) {
     this.file = file;
     this.limit = limit;
+    this.position = start;
     this.next = start;
     this.chunkStart = start;
-    chunk.limit(0);
+    this.nextOffset = baseOffset;
+  }
+
+  /** Takes the first base offset from the file, so that only the second batch confirms it. */
+  public BatchCursor(DiskFile file, long start, long limit) {
+    this(file, start, limit, 0);
+    if (start < limit) {
+      fill(FIRST_READ_BYTES);
+      nextOffset = BatchFormat.baseOffset(chunk, 0);
+    }
+  }
+
+  /** Starts at an index entry, which has the last offset (inclusive) of its batch. */
+  static BatchCursor atIndexEntry(DiskFile file, long start, long limit, long lastOffset) {
+    var cursor = new BatchCursor(file, start, limit, 0);
+    cursor.fill(FIRST_READ_BYTES);
+    cursor.nextOffset = lastOffset - BatchFormat.lastOffsetDelta(cursor.chunk, 0);
+    return cursor;
   }
 
   /** Moves to the next batch; false when there is none before the limit. */
@@ -34,32 +70,56 @@ public final class BatchCursor {
     if (next >= limit) {
       return false;
     }
+    boolean afterLargeBatch = next - position >= LARGE_BATCH_BYTES;
     position = next;
-    if (position < chunkStart || position + BatchFormat.HEADER_BYTES > chunkStart + chunk.limit()) {
-      fill();
+    if (!isBuffered(position + BatchFormat.HEADER_BYTES)) {
+      fill(
+          afterLargeBatch
+              ? BatchFormat.HEADER_BYTES
+              : Math.clamp(2L * chunk.limit(), FIRST_READ_BYTES, MAX_READ_BYTES));
     }
     at = (int) (position - chunkStart);
     if (BatchFormat.isControl(chunk, at)
-        && position + BatchFormat.sizeBytes(chunk, at) > chunkStart + chunk.limit()) {
-      fill(); // a marker's content is after its header, and far smaller than a chunk
+        && !isBuffered(position + BatchFormat.sizeBytes(chunk, at))) {
+      fill(FIRST_READ_BYTES); // a marker's content is after its header, and far smaller than this
       at = 0;
     }
-    String flaw = BatchFormat.flaw(chunk, at, limit - position);
-    if (!flaw.isEmpty()) {
-      throw corrupt(file, position, flaw);
-    }
+    demand(BatchCheck.headerFlaw(chunk, at, limit - position, nextOffset));
     next = position + BatchFormat.sizeBytes(chunk, at);
+    nextOffset = endOffset();
     return true;
   }
 
-  private void fill() {
-    chunk.clear();
-    chunk.limit((int) Math.min(CHUNK_BYTES, limit - position));
-    file.read(position, chunk);
+  /** Moves forward to the batch that holds {@code offset}, which must lie before the limit. */
+  public BatchCursor seek(long offset) {
+    while (next()) {
+      if (endOffset() > offset) {
+        return this;
+      }
+    }
+    throw corrupt(file, limit, "ends before offset " + offset);
+  }
+
+  private boolean isBuffered(long end) {
+    return end <= chunkStart + chunk.limit();
+  }
+
+  private void fill(int bytes) {
+    int size = Math.clamp(limit - position, 0, bytes);
+    if (chunk.capacity() < size) {
+      chunk = ByteBuffer.allocate(size);
+    }
+    file.read(position, chunk.clear().limit(size));
     chunk.flip();
     chunkStart = position;
     if (chunk.limit() < BatchFormat.HEADER_BYTES) {
-      throw corrupt(file, position, "a batch header is cut off");
+      demand("a batch header is cut off");
+    }
+  }
+
+  private void demand(String flaw) {
+    if (!flaw.isEmpty()) {
+      throw corrupt(file, position, flaw);
     }
   }
 
@@ -94,6 +154,36 @@ public final class BatchCursor {
     return BatchFormat.maxTimestamp(chunk, at);
   }
 
+  /** Throws if the batch has another leader epoch than the log has recorded for its offsets. */
+  public void verifyEpoch(EpochHistory history) {
+    demand(BatchCheck.epochFlaw(chunk, at, history));
+  }
+
+  /**
+   * Throws unless the length and the end offset of this batch are right. What follows the batch
+   * usually confirms them; if the next header is the damaged one, the checksum does.
+   *
+   * @param offsetAtLimit the end offset (exclusive) of the last batch before the limit
+   */
+  public void verifyEnd(long offsetAtLimit) {
+    if (next < limit) {
+      if (!isFollowedByNextOffset()) {
+        verify();
+      }
+    } else if (nextOffset != offsetAtLimit) {
+      demand("the last batch ends at offset " + nextOffset + ", not at " + offsetAtLimit);
+    }
+  }
+
+  private boolean isFollowedByNextOffset() {
+    if (isBuffered(next + Long.BYTES)) {
+      return BatchFormat.baseOffset(chunk, (int) (next - chunkStart)) == nextOffset;
+    }
+    ByteBuffer following = ByteBuffer.allocate(Long.BYTES);
+    return file.read(next, following) == Long.BYTES
+        && BatchFormat.baseOffset(following, 0) == nextOffset;
+  }
+
   /**
    * Throws if the batch does not match its checksum: a device may have changed a header so that it
    * still looks like one.
@@ -101,18 +191,14 @@ public final class BatchCursor {
   public void verify() {
     int size = (int) (next - position);
     boolean matches;
-    if (position + size <= chunkStart + chunk.limit()) {
+    if (isBuffered(next)) {
       matches = BatchFormat.crcMatches(chunk, at, size);
     } else {
       ByteBuffer whole = ByteBuffer.allocate(size);
-      file.read(position, whole);
-      matches = BatchFormat.crcMatches(whole.flip(), 0, size);
+      matches = file.read(position, whole) == size && BatchFormat.crcMatches(whole.flip(), 0, size);
     }
     if (!matches) {
-      throw corrupt(
-          file,
-          position,
-          "the checksum of the batch at offset " + baseOffset() + " does not match");
+      demand("the checksum of the batch at offset " + baseOffset() + " does not match");
     }
   }
 

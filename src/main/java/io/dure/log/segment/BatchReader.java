@@ -20,7 +20,7 @@ public final class BatchReader {
   /**
    * Reads from one batch boundary to another.
    *
-   * @param offset the base offset of the first batch, or {@link BatchCheck#ANY_OFFSET}
+   * @param offset the base offset of the first batch
    * @param history the log's epochs, which those of the batches must match
    */
   public BatchReader(DiskFile file, int start, int limit, long offset, EpochHistory history) {

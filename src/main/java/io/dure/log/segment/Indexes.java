@@ -14,7 +14,7 @@ record Indexes(OffsetIndex offsets, TimeIndex times) {
     Indexes both = empty(base);
     TimedOffset best = Segment.NO_TIME;
     long indexedAt = 0;
-    var cursor = new BatchCursor(batches, 0, sizeBytes);
+    var cursor = new BatchCursor(batches, 0, sizeBytes, base);
     while (cursor.next()) {
       if (cursor.maxTimestamp() > best.timestampMs()) {
         best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
@@ -34,8 +34,8 @@ record Indexes(OffsetIndex offsets, TimeIndex times) {
    */
   TimedOffset largestBelow(long endOffset, DiskFile batches, int sizeBytes) {
     TimedOffset best = times.lastBelow(endOffset);
-    int start = best.timestampMs() < 0 ? 0 : offsets.positionBefore(best.offset());
-    var cursor = new BatchCursor(batches, start, sizeBytes);
+    BatchCursor cursor =
+        offsets.cursorBefore(best.timestampMs() < 0 ? -1 : best.offset(), batches, sizeBytes);
     while (cursor.next() && cursor.endOffset() <= endOffset) {
       if (cursor.maxTimestamp() > best.timestampMs()) {
         best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());

@@ -44,10 +44,12 @@ final class OffsetIndex {
     return i < 0 ? 0 : positions[i];
   }
 
-  /** The last indexed batch that starts at or before {@code position}. */
-  int batchAtOrBefore(long position) {
-    int i = lastAtOrBelow(positions, position);
-    return i < 0 ? 0 : positions[i];
+  /** A cursor that starts at {@link #positionBefore}, where the entry proves the offset. */
+  BatchCursor cursorBefore(long offset, DiskFile batches, int sizeBytes) {
+    int i = lastAtOrBelow(offsets, offset - base);
+    return i < 0
+        ? new BatchCursor(batches, 0, sizeBytes, base)
+        : BatchCursor.atIndexEntry(batches, positions[i], sizeBytes, base + offsets[i]);
   }
 
   private int lastAtOrBelow(int[] keys, long wanted) {

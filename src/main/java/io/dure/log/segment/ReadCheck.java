@@ -1,17 +1,21 @@
 package io.dure.log.segment;
 
-import io.dure.log.format.BatchCheck;
+import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 
 /**
- * Tracks which bytes of one segment are known to be intact: those that this process has appended or
- * recovered, and the range that was read last. Readers get their bytes directly from the file, so
- * all others are verified before that. Confined to the log's event loop.
+ * Tracks which bytes of one segment are known to match their checksums: those that this process has
+ * appended or recovered, and the range that was read last. Readers get their bytes directly from
+ * the file, so all others are verified before that. The header fields that no checksum covers are
+ * verified on every read, see {@link BatchCursor}. Confined to the log's event loop.
  */
 public final class ReadCheck {
   private int appendedFrom;
   private int readFrom;
   private int readTo;
+
+  /** The base offset of the batch at {@link #readTo}. */
+  private long readToOffset;
 
   /**
    * @param appendedFrom the file position from which on this process has written everything
@@ -23,8 +27,8 @@ public final class ReadCheck {
   /** The segment was cut to {@code position}; this process writes everything after it. */
   void cutTo(int position) {
     appendedFrom = Math.min(appendedFrom, position);
-    readTo = Math.min(readTo, position);
-    readFrom = Math.min(readFrom, readTo);
+    readFrom = 0;
+    readTo = 0;
   }
 
   /**
@@ -39,14 +43,17 @@ public final class ReadCheck {
     if (from >= to || (from >= readFrom && to <= readTo)) {
       return;
     }
-    if (from < readFrom || from > readTo) {
+    if (from < readFrom || from > readTo || readFrom == readTo) {
       readFrom = from;
       readTo = from;
+      readToOffset = slice.from();
     }
-    var batches = new BatchReader(slice.file(), readTo, to, BatchCheck.ANY_OFFSET, history);
+    var batches = new BatchReader(slice.file(), readTo, to, readToOffset, history);
+    long reached = readToOffset;
     while (batches.hasMore()) {
-      batches.next();
+      reached = BatchFormat.endOffset(batches.next(), 0);
     }
     readTo = to;
+    readToOffset = reached;
   }
 }

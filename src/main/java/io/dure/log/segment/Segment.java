@@ -26,6 +26,14 @@ public final class Segment {
   private static final ByteBuffer ZEROS =
       ByteBuffer.allocateDirect(LogSettings.LARGEST_CHUNK_BYTES).asReadOnlyBuffer();
 
+  /** Where the indexes in memory come from. */
+  private enum IndexOrigin {
+    BATCHES,
+    FILES,
+    /** They may not match the batches, and are rebuilt when they are next needed. */
+    STALE
+  }
+
   private final Disk disk;
   private final String folder;
   private final long base;
@@ -37,7 +45,7 @@ public final class Segment {
   private int chunkBytes = LogSettings.LEAST_CHUNK_BYTES;
   private Optional<Indexes> indexes = Optional.empty();
   private IndexFiles.Trust trust;
-  private boolean indexesFromFile;
+  private IndexOrigin indexOrigin = IndexOrigin.BATCHES;
   private int lastIndexedAt;
   private long firstTimestamp = -1;
   private TimedOffset largest = NO_TIME;
@@ -145,7 +153,7 @@ public final class Segment {
   /** As {@link #firstTimestamp}, but reads it from the file if it is not known yet. */
   public long foundFirstTimestamp() {
     if (firstTimestamp < 0 && sizeBytes > 0) {
-      var cursor = new BatchCursor(file(), 0, sizeBytes);
+      BatchCursor cursor = cursorAt(0, base);
       while (firstTimestamp < 0 && cursor.next()) {
         firstTimestamp = cursor.maxTimestamp();
       }
@@ -344,11 +352,18 @@ public final class Segment {
         : indexes(settings).offsets().positionBefore(offset);
   }
 
-  /** The start of a batch at or before {@code position}. */
-  public int batchAtOrBefore(long position, LogSettings settings) {
-    return sizeBytes <= settings.indexIntervalBytes()
-        ? 0
-        : indexes(settings).offsets().batchAtOrBefore(position);
+  /** A cursor that starts at or before the batch that holds {@code offset}. */
+  public BatchCursor cursorBefore(long offset, LogSettings settings) {
+    return offset <= base || sizeBytes <= settings.indexIntervalBytes()
+        ? cursorAt(0, base)
+        : indexes(settings).offsets().cursorBefore(offset, file(), sizeBytes);
+  }
+
+  /**
+   * A cursor that starts at a batch whose base offset is known from another source than the file.
+   */
+  public BatchCursor cursorAt(int position, long baseOffset) {
+    return new BatchCursor(file(), position, sizeBytes, baseOffset);
   }
 
   /** No batch before the one with this offset has a timestamp at or after {@code timestampMs}. */
@@ -367,28 +382,46 @@ public final class Segment {
 
   private Indexes indexes(LogSettings settings) {
     if (indexes.isEmpty()) {
-      indexes = Optional.of(loadIndexes(settings));
+      Optional<Indexes> loaded = indexFiles().load(base, sizeBytes, trust, settings);
+      indexOrigin = loaded.isPresent() ? IndexOrigin.FILES : IndexOrigin.BATCHES;
+      indexes = loaded.or(() -> Optional.of(Indexes.rebuilt(base, file(), sizeBytes, settings)));
+    } else if (indexOrigin == IndexOrigin.STALE) {
+      rebuildIndexes(settings);
     }
-    return indexes.get();
-  }
-
-  private Indexes loadIndexes(LogSettings settings) {
-    Optional<Indexes> loaded = indexFiles().load(base, sizeBytes, trust, settings);
-    indexesFromFile = loaded.isPresent();
-    return loaded.orElseGet(() -> Indexes.rebuilt(base, file(), sizeBytes, settings));
+    return indexes.orElseThrow();
   }
 
   /**
-   * Discards indexes that were loaded from their files, so that they are rebuilt when next needed.
-   * Returns whether there were any.
+   * Keeps the present indexes if the batches are damaged, so that the rest of the segment stays
+   * usable. A wrong entry does no harm, as each is compared with its batch when it is used.
+   */
+  private void rebuildIndexes(LogSettings settings) {
+    try {
+      indexes = Optional.of(Indexes.rebuilt(base, file(), sizeBytes, settings));
+      indexOrigin = IndexOrigin.BATCHES;
+    } catch (DiskException e) {
+      if (!e.isCorrupt()) {
+        throw e;
+      }
+      indexOrigin = IndexOrigin.FILES;
+    }
+  }
+
+  /**
+   * Has indexes that were loaded from their files rebuilt when they are next needed. Returns
+   * whether there were any.
    */
   boolean distrustIndexes() {
-    boolean doubtful = indexes.isPresent() && indexesFromFile;
+    boolean doubtful = indexes.isPresent() && indexOrigin == IndexOrigin.FILES;
     if (doubtful) {
-      indexes = Optional.empty();
-      trust = IndexFiles.Trust.exactly(Integer.MAX_VALUE, Integer.MAX_VALUE);
+      markIndexesStale();
     }
     return doubtful;
+  }
+
+  /** Has the indexes in memory rebuilt when they are next needed. */
+  public void markIndexesStale() {
+    indexOrigin = IndexOrigin.STALE;
   }
 
   /** Brings the index files up to date, unflushed. */

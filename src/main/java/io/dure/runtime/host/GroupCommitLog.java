@@ -80,6 +80,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
     this.log = log;
     this.onFlushed = onFlushed;
     this.onFailed = onFailed;
+    log.readTimeFrom(context.clock()::nowMs);
   }
 
   public PartitionLog log() {

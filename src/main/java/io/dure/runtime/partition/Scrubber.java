@@ -134,6 +134,7 @@ final class Scrubber {
       current.filter(now -> !first.covers(now)).ifPresent(round::addFirst);
       current = Optional.of(first);
       hurried = true;
+      moveRecoveryPoint(first.host()); // a reader may have found damage past it
     }
     while (current.isPresent() || nextLog(nowMs)) {
       Place now = current.orElseThrow();

@@ -76,7 +76,7 @@ class ScrubberTest {
   void deletedRecordsAreMendedWithoutAnotherReplica() {
     PartitionId partition = written(3);
     client.produceUntilCommitted(partition, "third");
-    cluster.runForMs(100);
+    cluster.runForMs(2 * NodeSettings.REST_MS); // the log forgets the positions of its appends
     NodeId leader = client.leader(partition).orElseThrow();
     NodeId follower =
         cluster.voters().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
