@@ -11,7 +11,6 @@ import io.dure.base.PartitionId;
 import io.dure.controller.Command;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimCluster;
-import io.dure.sim.SimDisk;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
 import java.nio.ByteBuffer;
@@ -80,9 +79,8 @@ final class CaseRun {
   private Result run() {
     cluster.runForMs(recording.endMs());
     Brokers.ALL.forEach(id -> cluster.attach(id, recording.forkDisk(id, cluster.rng().split())));
-    SimDisk disk = cluster.disk(VICTIM);
-    fault.injection().accept(disk);
-    boolean waits = UndetectableFaults.includes(recording, fault, disk.copyWithUnflushed());
+    fault.injection().accept(cluster.disk(VICTIM));
+    boolean waits = UndetectableFaults.includes(recording, fault);
     brokers.say(
         "%s: %s, %s the election wait".formatted(VICTIM, fault.name(), waits ? "with" : "without"));
     long waitMs = waits ? NodeSettings.UNCLEAN_RESTART_WAIT_MS : 0;

@@ -206,8 +206,9 @@ final class HistoryRun {
     brokers.stop(VICTIM);
     start(SOUND);
     start(VICTIM);
-    brokers.await(
+    cluster.runUntil(
         "the victim joins new epochs",
+        IDLE_MS,
         () -> {
           int[] now = joinedEpochs();
           return IntStream.range(0, now.length).allMatch(index -> now[index] > before[index]);

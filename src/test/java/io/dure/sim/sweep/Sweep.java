@@ -59,7 +59,7 @@ final class Sweep {
     try {
       recording = HistoryRun.record(history, Trace.NOBODY);
     } catch (RuntimeException | AssertionError e) {
-      report.onFailure(history, Fault.NONE, e);
+      report.onFailure(history, Fault.NONE, false, e);
       return List.of();
     }
     return selection.faults(recording).stream()
@@ -71,7 +71,8 @@ final class Sweep {
     try {
       report.onPass(recording.history(), fault, CaseRun.run(recording, fault, Trace.NOBODY));
     } catch (RuntimeException | AssertionError e) {
-      report.onFailure(recording.history(), fault, e);
+      report.onFailure(
+          recording.history(), fault, UndetectableFaults.includes(recording, fault), e);
     }
   }
 }

@@ -51,10 +51,17 @@ final class SweepReport {
     onDone(history, fault);
   }
 
-  synchronized void onFailure(History history, Fault fault, Throwable cause) {
+  synchronized void onFailure(History history, Fault fault, boolean waited, Throwable cause) {
     String failure =
-        "VIOLATION: %s%n  repeat with: ./dev sim --sweep --case %s:%s"
-            .formatted(describe(cause), history.name(), fault.name());
+        "VIOLATION%s: %s%n  repeat with: ./dev sim --sweep --case %s:%s"
+            .formatted(
+                waited ? " despite the election wait" : "",
+                describe(cause),
+                history.name(),
+                fault.name());
+    if (waited) {
+      count(cases, history, WAITED);
+    }
     failures.add(failure);
     out.println(failure);
     count(failed, history, fault.kind().label());

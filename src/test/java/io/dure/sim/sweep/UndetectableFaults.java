@@ -4,6 +4,7 @@ import static io.dure.sim.sweep.Brokers.VICTIM;
 
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.sim.DiskCopy;
+import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import io.dure.sim.sweep.History.Ending;
 import java.util.Arrays;
@@ -29,16 +30,17 @@ final class UndetectableFaults {
 
   private UndetectableFaults() {}
 
-  /**
-   * @param damaged the victim's disk after the fault
-   */
-  static boolean includes(Recording recording, Fault fault, DiskCopy damaged) {
+  static boolean includes(Recording recording, Fault fault) {
     return switch (fault.kind()) {
       case NONE, FLIP, HEADER, CACHE -> false;
-      case ZERO, TRUNCATE, DELETE, RESTORE ->
-          isUnseenRollback(recording, fault)
-              || isRecentLogEndLost(recording, fault, damaged)
-              || isLastJournalWriteLost(recording, fault, damaged);
+      case ZERO, TRUNCATE, DELETE, RESTORE -> {
+        SimDisk disk = recording.forkDisk(VICTIM, new SimRng(0));
+        fault.injection().accept(disk);
+        DiskCopy damaged = disk.copyWithUnflushed();
+        yield isUnseenRollback(recording, fault)
+            || isRecentLogEndLost(recording, fault, damaged)
+            || isLastJournalWriteLost(recording, fault, damaged);
+      }
     };
   }
 
