@@ -50,14 +50,19 @@ record LoopVolume(Path image, Path path) implements AutoCloseable {
 
   /**
    * Drops what was not written to the device, and mounts the file system again. No process may use
-   * it. Returns a prefix for commands that has them see another start of the machine.
+   * it.
    */
-  List<String> cutPower() throws Throwable {
+  void remount() throws Throwable {
     // The request would stop whatever file system has the path.
     assertThat(Files.getAttribute(path, "unix:dev"))
         .isNotEqualTo(Files.getAttribute(image, "unix:dev"));
     shutDown();
     assertThat(run("umount", path.toString()) && mountImage()).as("mounted again").isTrue();
+  }
+
+  /** As {@link #remount}. Returns a prefix for commands that gives them another boot id. */
+  List<String> cutPower() throws Throwable {
+    remount();
     String bootId = UUID.randomUUID().toString();
     Path file = Files.writeString(image.resolveSibling(bootId), bootId + "\n");
     return List.of(

@@ -23,6 +23,8 @@ final class ReplicaFiles {
 
   private static final int LENGTH_AT = 8;
 
+  private static final int SECTOR_BYTES = 512;
+
   private ReplicaFiles() {}
 
   /** Returns the segments in a partition's folder, in offset order. */
@@ -100,6 +102,39 @@ final class ReplicaFiles {
       }
     }
     return found;
+  }
+
+  /** Truncates the last segment in a partition's directory before its last batch. */
+  static void removeLastBatch(Path partition) throws IOException {
+    Path segment = segments(partition).getLast();
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment));
+    try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+      file.truncate(end(bytes.slice(0, end(bytes) - 1)));
+    }
+  }
+
+  /** Returns the number of the last sector of a file that is not all zeros. */
+  static int lastWrittenSector(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    int last = bytes.length - 1;
+    while (bytes[last] == 0) {
+      last--;
+    }
+    return last / SECTOR_BYTES;
+  }
+
+  static void zeroSector(Path file, int sector) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.allocate(SECTOR_BYTES), (long) sector * SECTOR_BYTES);
+    }
+  }
+
+  static void copy(Path tree, Path target) throws IOException {
+    try (Stream<Path> all = Files.walk(tree)) {
+      for (Path each : all.toList()) {
+        Files.copy(each, target.resolve(tree.relativize(each)));
+      }
+    }
   }
 
   static void delete(Path tree) throws IOException {

@@ -1,0 +1,245 @@
+package io.dure.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sequences with one faulty disk, on real broker processes. With three brokers, each ends with the
+ * worst restart order: the damaged broker and a stale one start before the intact one.
+ */
+@Timeout(300)
+class DiskFaultSequencesIT {
+  /** The wait for a missing replica would hide the loss that these sequences provoke. */
+  private static final String NO_WAIT = "unclean.restart.wait.ms=0";
+
+  private static final int INTACT = 1;
+  private static final int DAMAGED = 2;
+  private static final int STALE = 3;
+  private static final String TOPIC = "t";
+  private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+  /** Longer than the two seconds after which a replica stores its durable end. */
+  private static final Duration DURABLE_END_STORED = Duration.ofSeconds(3);
+
+  /** Time enough for two running brokers to elect a leader, if they wrongly may. */
+  private static final Duration ELECTION = Duration.ofSeconds(3);
+
+  @TempDir Path folder;
+
+  private List<TopicPartition> partitions = List.of();
+  private final List<String> acknowledged = new ArrayList<>();
+
+  @Test
+  void singleBrokerReplaysJournalAfterRemountWithoutReboot() throws Throwable {
+    try (var volume = LoopVolume.mount(folder);
+        var cluster = ClusterFork.start(1, volume.path(), NO_WAIT)) {
+      createTopic(cluster, 30, 1);
+      produce(cluster, 20);
+      cluster.broker(1).kill();
+
+      volume.remount();
+      cluster.broker(1).restart();
+
+      assertNothingIsLost(cluster);
+    }
+  }
+
+  @Test
+  void replicaReplaysJournalAfterRemountWithoutReboot() throws Throwable {
+    try (var volume = LoopVolume.mount(folder)) {
+      Path data = Files.createDirectory(volume.path().resolve("data"));
+      Files.createSymbolicLink(folder.resolve("node" + DAMAGED), data);
+      try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+        createTopic(cluster, 30, 3);
+        stop(cluster, STALE);
+        produce(cluster, 20);
+        cluster.broker(INTACT).kill();
+        cluster.broker(DAMAGED).kill();
+
+        volume.remount();
+
+        restartInWorstOrder(cluster);
+        assertNothingIsLost(cluster);
+      }
+    }
+  }
+
+  @Test
+  void zeroedSectorInReplicaStatesLosesNoRecord() throws Exception {
+    try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+      Path states = cluster.data(DAMAGED).resolve("replica-states");
+      createTopic(cluster, 30, 3);
+      restart(cluster, DAMAGED);
+      produce(cluster, 1);
+      int beforeLaterEpochs = ReplicaFiles.lastWrittenSector(states);
+      restart(cluster, INTACT);
+      stop(cluster, STALE);
+      produce(cluster, 1);
+      cluster.broker(INTACT).kill();
+      stop(cluster, DAMAGED);
+
+      ReplicaFiles.zeroSector(states, beforeLaterEpochs);
+
+      restartInWorstOrder(cluster);
+      assertNothingIsLost(cluster);
+    }
+  }
+
+  @Test
+  void restoredPartitionDirectoryIsDetectedRightAfterJoiningAnEpoch() throws Exception {
+    try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+      Path partition = cluster.data(DAMAGED).resolve(TOPIC + "-0");
+      Path backup = folder.resolve("backup");
+      createTopic(cluster, 1, 3);
+      produce(cluster, 5);
+      stop(cluster, DAMAGED);
+      ReplicaFiles.copy(partition, backup);
+      cluster.broker(DAMAGED).restart();
+      awaitInSync(cluster, 3);
+      produce(cluster, 20);
+      Thread.sleep(DURABLE_END_STORED);
+      cluster.close();
+      cluster.broker(INTACT).restart();
+      cluster.broker(DAMAGED).restart();
+      awaitInSync(cluster, 2);
+      cluster.close();
+
+      ReplicaFiles.delete(partition);
+      Files.move(backup, partition);
+
+      restartInWorstOrder(cluster);
+      assertNothingIsLost(cluster);
+    }
+  }
+
+  /** With this many partitions, most logs are not flushed until long after their last append. */
+  @Test
+  void batchesRemovedFromSegmentsAreRestoredFromJournal() throws Exception {
+    try (var cluster = ClusterFork.start(3, folder, NO_WAIT)) {
+      createTopic(cluster, 300, 3);
+      stop(cluster, STALE);
+      produce(cluster, 12);
+      Thread.sleep(DURABLE_END_STORED);
+      cluster.close();
+
+      for (TopicPartition partition : partitions) {
+        ReplicaFiles.removeLastBatch(cluster.data(DAMAGED).resolve(partition.toString()));
+      }
+
+      restartInWorstOrder(cluster);
+      assertNothingIsLost(cluster);
+    }
+  }
+
+  private static void stop(ClusterFork cluster, int node) throws InterruptedException {
+    assertThat(cluster.broker(node).stop()).as("exit status of broker %d", node).isZero();
+  }
+
+  private void restart(ClusterFork cluster, int node) throws InterruptedException {
+    stop(cluster, node);
+    cluster.broker(node).restart();
+    cluster.broker(node).awaitReady();
+    awaitInSync(cluster, 3);
+  }
+
+  private static void restartInWorstOrder(ClusterFork cluster) throws InterruptedException {
+    cluster.broker(DAMAGED).restart();
+    cluster.broker(STALE).restart();
+    cluster.broker(DAMAGED).awaitReady();
+    cluster.broker(STALE).awaitReady();
+    Thread.sleep(ELECTION);
+    cluster.broker(INTACT).restart();
+    cluster.broker(INTACT).awaitReady();
+  }
+
+  private void createTopic(ClusterFork cluster, int count, int replicas) throws Exception {
+    partitions = IntStream.range(0, count).mapToObj(i -> new TopicPartition(TOPIC, i)).toList();
+    try (Admin admin = cluster.admin()) {
+      admin.createTopics(List.of(new NewTopic(TOPIC, count, (short) replicas))).all().get();
+    }
+    awaitInSync(cluster, replicas);
+  }
+
+  /** Waits until every partition has a leader and exactly so many replicas in sync. */
+  private void awaitInSync(ClusterFork cluster, int replicas) {
+    try (Admin admin = cluster.admin()) {
+      await(replicas + " replicas in sync")
+          .atMost(PATIENCE)
+          .ignoreExceptions()
+          .until(() ->
+              describe(admin).stream()
+                  .allMatch(it -> it.leader() != null && it.isr().size() == replicas));
+    }
+  }
+
+  private static List<TopicPartitionInfo> describe(Admin admin) throws Exception {
+    var topics = admin.describeTopics(List.of(TOPIC)).allTopicNames();
+    return topics.get(5, TimeUnit.SECONDS).get(TOPIC).partitions();
+  }
+
+  /** Appends so many batches of one record to every partition. */
+  private void produce(ClusterFork cluster, int batches) throws Exception {
+    Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrap());
+    try (var producer =
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+      for (int batch = 0; batch < batches; batch++) {
+        String value = "record " + acknowledged.size();
+        List<Future<RecordMetadata>> sent =
+            partitions.stream()
+                .map(it -> producer.send(new ProducerRecord<>(TOPIC, it.partition(), "", value)))
+                .toList();
+        for (Future<RecordMetadata> response : sent) {
+          response.get();
+        }
+        acknowledged.add(value);
+      }
+    }
+  }
+
+  private void assertNothingIsLost(ClusterFork cluster) {
+    Map<String, Object> settings =
+        Map.of("bootstrap.servers", cluster.bootstrap(), "auto.offset.reset", "earliest");
+    try (var consumer =
+        new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      long total = (long) partitions.size() * acknowledged.size();
+      Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, PATIENCE);
+      assertThat(ends.values().stream().mapToLong(Long::longValue).sum()).isEqualTo(total);
+      consumer.assign(partitions);
+      Map<Integer, List<String>> read = new HashMap<>();
+      await("all records are read")
+          .pollInSameThread()
+          .atMost(PATIENCE)
+          .until(() -> {
+            for (var record : consumer.poll(Duration.ofMillis(200))) {
+              read.computeIfAbsent(record.partition(), _ -> new ArrayList<>()).add(record.value());
+            }
+            return read.values().stream().mapToInt(List::size).sum() >= total;
+          });
+      assertThat(read.values()).containsOnly(acknowledged);
+    }
+  }
+}
