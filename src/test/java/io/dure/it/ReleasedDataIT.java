@@ -1,9 +1,16 @@
 package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +28,7 @@ class ReleasedDataIT {
    * @param release the commit that made the archive, by {@link SampleData}
    */
   @ParameterizedTest
-  @ValueSource(strings = "bcba24b")
+  @ValueSource(strings = {"bcba24b", "e4e672d3"})
   void allThatAReleaseHasStoredIsThere(String release) throws Exception {
     Path archive = Path.of("src/test/resources/released", release + ".tar.gz").toAbsolutePath();
     assertThat(
@@ -31,16 +38,45 @@ class ReleasedDataIT {
                 .waitFor())
         .isZero();
     int port = FreePorts.next();
+    String address = "127.0.0.1:" + port;
     BrokerFork broker = BrokerFork.start(List.of(), "data", port, folder, keepingAll());
     try {
-      broker.awaitReady();
-      SampleData.check("127.0.0.1:" + port);
+      check(broker, address, release);
       broker.kill();
       broker.restart();
-      broker.awaitReady();
-      SampleData.check("127.0.0.1:" + port);
+      check(broker, address, release);
+      Path copy = folder.resolve("data/replica-states.copy");
+      assertThat(copy).as("version 2 before the level is raised").doesNotExist();
+
+      raiseStorageVersion(address);
+      await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(copy));
+      assertThat(folder.resolve("data/meta.properties")).content().startsWith("version=2\n");
+      broker.kill();
+      broker.restart();
+      check(broker, address, release);
+      assertThat(broker.stop()).isZero();
+      assertThat(folder.resolve("data/clean-shutdown")).exists();
+      assertThat(folder.resolve("data.log")).content().doesNotContain("replica-states is damaged");
     } finally {
       broker.kill();
+    }
+  }
+
+  private static void check(BrokerFork broker, String address, String release) throws Exception {
+    broker.awaitReady();
+    SampleData.check(address);
+    if (!release.equals("bcba24b")) {
+      NewerSampleData.check(address);
+    }
+  }
+
+  private static void raiseStorageVersion(String address) throws Exception {
+    var update = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+      admin
+          .updateFeatures(Map.of("dure.storage.version", update), new UpdateFeaturesOptions())
+          .all()
+          .get();
     }
   }
 

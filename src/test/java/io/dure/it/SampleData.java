@@ -67,6 +67,7 @@ final class SampleData {
             .start();
     try {
       store("127.0.0.1:" + args[1]);
+      NewerSampleData.store("127.0.0.1:" + args[1]);
     } finally {
       broker.toHandle().destroyForcibly();
       broker.waitFor();
@@ -228,12 +229,12 @@ final class SampleData {
         .noneMatch(value -> value.startsWith("aborted") || value.startsWith("open"));
   }
 
-  private static List<String> values(List<ConsumerRecord<String, String>> records) {
+  static List<String> values(List<ConsumerRecord<String, String>> records) {
     return records.stream().map(ConsumerRecord::value).toList();
   }
 
   /** Reads what is committed, from the beginning, until there are at least so many records. */
-  private static List<ConsumerRecord<String, String>> read(
+  static List<ConsumerRecord<String, String>> read(
       String bootstrap, TopicPartition partition, int least) {
     List<ConsumerRecord<String, String>> all = new ArrayList<>();
     try (var consumer = consumer(bootstrap, Map.of("isolation.level", "read_committed"))) {
@@ -250,8 +251,7 @@ final class SampleData {
     return all;
   }
 
-  private static KafkaProducer<String, String> producer(
-      String bootstrap, Map<String, Object> more) {
+  static KafkaProducer<String, String> producer(String bootstrap, Map<String, Object> more) {
     return new KafkaProducer<>(
         settings(bootstrap, more), new StringSerializer(), new StringSerializer());
   }
