@@ -1,6 +1,8 @@
 package io.dure.acceptance.upgrade;
 
+import io.dure.acceptance.Await;
 import io.dure.acceptance.Brokers;
+import io.dure.acceptance.Clients;
 import io.dure.acceptance.Findings;
 import io.dure.acceptance.Look;
 import io.dure.acceptance.Stage;
@@ -9,14 +11,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FeatureUpdate;
+import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
 
 /**
  * Brokers of the last release are replaced one by one by those of this one, then back again, and
  * once more, while processes consume and produce in transactions. One broker is killed when it has
- * just changed.
+ * just changed. Finally {@code dure.storage.version} is raised, and brokers restart on the
+ * converted data, which the last release must reject.
  */
 public final class UpgradeLook implements Look {
-  private static final int INPUTS = 30_000;
+  private static final int INPUTS = 45_000;
   private static final Duration AT_MOST = Duration.ofSeconds(150);
 
   @Override
@@ -49,12 +58,55 @@ public final class UpgradeLook implements Look {
     replaceAll(brokers, released, findings, 3);
     findings.progress("all brokers take the new release again");
     replaceAll(brokers, current, findings, 1);
+    raiseStorageVersion(brokers, findings);
+    restartConverted(brokers, released, current, findings);
     findings.claim(load.isSending(), "the load lasted until the end", "it ended before");
 
     load.check(AT_MOST);
     List<String> failed = load.said().stream().filter(line -> !line.endsWith(": runs")).toList();
     findings.claim(failed.isEmpty(), "no client saw an error", failed.toString());
     findings.summary("%,d inputs, each seen downstream once; 9 brokers replaced", INPUTS);
+  }
+
+  private static void raiseStorageVersion(Brokers brokers, Findings findings) throws Exception {
+    findings.progress("dure.storage.version is raised");
+    for (int node = 1; node <= brokers.count(); node++) {
+      findings.claim(
+          !isConverted(brokers, node),
+          "broker " + node + " has not converted its data yet",
+          "it has");
+    }
+    var update = new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE);
+    try (Admin admin = Clients.admin(brokers.bootstrap())) {
+      admin
+          .updateFeatures(Map.of("dure.storage.version", update), new UpdateFeaturesOptions())
+          .all()
+          .get();
+    }
+    Await.until(
+        "all brokers have converted their data",
+        AT_MOST,
+        () -> IntStream.rangeClosed(1, brokers.count()).allMatch(n -> isConverted(brokers, n)));
+  }
+
+  private static boolean isConverted(Brokers brokers, int node) {
+    return Files.exists(brokers.data(node).resolve("replica-states.copy"));
+  }
+
+  private static void restartConverted(
+      Brokers brokers, Path released, Path current, Findings findings) throws Exception {
+    brokers.kill(2);
+    boolean rejected = false;
+    try {
+      brokers.restart(2, released);
+      brokers.kill(2);
+    } catch (ExecutionException ended) {
+      rejected = Files.readString(brokers.log(2)).contains("is of format 2");
+    }
+    findings.claim(rejected, "the last release rejects converted data", "it did not");
+    brokers.restart(2, current);
+    brokers.awaitInStep(AT_MOST);
+    findings.progress("broker 2 has restarted on converted data");
   }
 
   /**
