@@ -2,6 +2,7 @@ package io.dure.log;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
+import io.dure.log.recovery.EpochFile;
 import io.dure.log.segment.RecoveryPoint;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,8 @@ public final class FlushTicket {
    * @param passing files that are closed after their flush
    * @param namesVersion the version of the folders' contents that becomes durable
    * @param checkpointSequence the sequence number of the recovery point among the files, or -1
+   * @param epochFile present if it was written since its last flush
+   * @param epochsVersion the version of the epoch file that becomes durable
    */
   record Scope(
       Disk disk,
@@ -32,7 +35,9 @@ public final class FlushTicket {
       List<DiskFile> passing,
       List<String> folders,
       long namesVersion,
-      long checkpointSequence) {
+      long checkpointSequence,
+      Optional<EpochFile> epochFile,
+      long epochsVersion) {
     Scope {
       files = List.copyOf(files);
       passing = List.copyOf(passing);
@@ -58,6 +63,7 @@ public final class FlushTicket {
    * must not be repeated.
    */
   public void run() {
+    scope.epochFile().ifPresent(EpochFile::flush);
     for (DiskFile file : scope.files()) {
       file.flush();
     }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Appends batches to a log, and starts new segments. Confined to the log's event loop. */
-record LogAppender(LogState body, RecoveryPointManager points) {
+record LogAppender(LogState body, RecoveryPointManager points, EpochRecorder epochRecorder) {
   /** See {@link PartitionLog#appendAsLeader}. */
   AppendInfo appendAsLeader(ByteBuffer batches, int epoch, long wallMs) {
     LogSettings settings = body.settings();
@@ -47,8 +47,10 @@ record LogAppender(LogState body, RecoveryPointManager points) {
     ByteBuffer bytes = span.bytes();
     Segment active = segmentFor(span);
     int position = active.sizeBytes();
+    EpochHistory extended = extended(body.history(), span);
+    epochRecorder.beforeAppend(extended);
     active.append(bytes, body.settings());
-    body.history(extended(body.history(), span));
+    body.history(extended);
     int at = bytes.position();
     while (at < bytes.limit()) {
       body.producers().apply(bytes, at).ifPresent(body::addAborted);

@@ -11,6 +11,7 @@ import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerSnapshots;
 import io.dure.log.producer.ProducerTable;
+import io.dure.log.recovery.EpochFile;
 import io.dure.log.recovery.LogRecovery;
 import io.dure.log.segment.AbortedIndex;
 import io.dure.log.segment.AbortedTxn;
@@ -109,6 +110,10 @@ public final class LogState {
 
   ProducerSnapshots snapshots() {
     return new ProducerSnapshots(disk, folder);
+  }
+
+  EpochFile epochFile() {
+    return new EpochFile(disk, folder);
   }
 
   DamagedStretches damagedStretches() {

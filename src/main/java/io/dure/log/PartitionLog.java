@@ -40,15 +40,10 @@ public final class PartitionLog implements AutoCloseable {
 
   private static final int UNKNOWN_EPOCH = -1;
 
-  /**
-   * How far the epoch of a record found at the start may be above the last one known: more changes
-   * of leaders than one power cut can take from memory.
-   */
-  private static final int EPOCHS_AHEAD = 1_000;
-
   private final LogState body;
   private final RecoveryPointManager points;
   private final PurgeGuard purgeGuard;
+  private final EpochRecorder epochRecorder;
   private long nextExpiryMs;
   private Optional<String> lacks;
 
@@ -56,13 +51,14 @@ public final class PartitionLog implements AutoCloseable {
     this.body = body;
     this.lacks = lacks;
     this.points = points;
+    this.epochRecorder = new EpochRecorder(body, points);
     this.purgeGuard = new PurgeGuard(body, points);
   }
 
   // These have no state. They are made when needed, as a broker may have thousands of idle logs.
 
   private LogAppender appends() {
-    return new LogAppender(body, points);
+    return new LogAppender(body, points, epochRecorder);
   }
 
   private LogReader reads() {
@@ -96,21 +92,22 @@ public final class PartitionLog implements AutoCloseable {
    * @param leastEnd everything below (exclusive) was durable. It tells missing files from files
    *     that were never written. The caller compares it with the end of the log, after it has
    *     replayed the journal
-   * @param lastEpoch the newest epoch that this replica is known to have adopted, or -1. A power
-   *     cut may have left records of the next epochs, but none of a much later one. This is checked
-   *     because no checksum covers the epoch.
+   * @param lastEpoch the newest epoch that this replica is known to have adopted, or -1. It limits
+   *     the epochs of batches that the log's epoch file does not cover
    */
   public static PartitionLog open(
       Disk disk, String folder, LogSettings settings, long leastEnd, int lastEpoch) {
-    long mostEpoch = lastEpoch == UNKNOWN_EPOCH ? Long.MAX_VALUE : (long) lastEpoch + EPOCHS_AHEAD;
     var recoveryPointFiles = new RecoveryPointFiles(disk, folder);
     var found =
-        new LogRecovery(disk, folder, settings, recoveryPointFiles, leastEnd, mostEpoch).run();
+        new LogRecovery(disk, folder, settings, recoveryPointFiles, leastEnd, lastEpoch).run();
     var body = new LogState(disk, folder, settings, found);
-    return new PartitionLog(
-        body,
-        new RecoveryPointManager(body, recoveryPointFiles, found),
-        new DamageQuarantine(disk, folder).reason());
+    var log =
+        new PartitionLog(
+            body,
+            new RecoveryPointManager(body, recoveryPointFiles, found),
+            new DamageQuarantine(disk, folder).reason());
+    log.epochRecorder.onOpened(found.recoveryPoint().end());
+    return log;
   }
 
   /**
@@ -341,6 +338,9 @@ public final class PartitionLog implements AutoCloseable {
    * return.
    */
   public void truncateTo(long end) {
+    if (end < endOffset()) {
+      epochRecorder.onTruncated();
+    }
     cuts().truncateTo(end);
   }
 
@@ -358,6 +358,7 @@ public final class PartitionLog implements AutoCloseable {
    */
   public void resetTo(long start, ByteBuffer producers) {
     purgeGuard.onReset();
+    epochRecorder.onTruncated();
     cuts().resetTo(start, producers);
   }
 

@@ -1,6 +1,7 @@
 package io.dure.log;
 
 import io.dure.base.DiskFile;
+import io.dure.log.recovery.EpochFile;
 import io.dure.log.recovery.LogRecovery;
 import io.dure.log.recovery.RecoveryPointFiles;
 import io.dure.log.segment.RecoveryPoint;
@@ -37,6 +38,8 @@ final class RecoveryPointManager {
   private List<DiskFile> flushAlso = List.of();
   private long namesVersion = 1;
   private long flushedNamesVersion;
+  private long epochsVersion;
+  private long flushedEpochsVersion;
 
   RecoveryPointManager(
       LogState body, RecoveryPointFiles recoveryPointFiles, LogRecovery.Result found) {
@@ -60,6 +63,15 @@ final class RecoveryPointManager {
   /** Files were created or deleted: the next flush includes their folder. */
   void newNames() {
     namesVersion++;
+  }
+
+  /** The epoch file was written: the next flush includes it. */
+  void epochsWritten() {
+    epochsVersion++;
+  }
+
+  private Optional<EpochFile> unflushedEpochFile() {
+    return epochsVersion > flushedEpochsVersion ? Optional.of(body.epochFile()) : Optional.empty();
   }
 
   /**
@@ -105,7 +117,15 @@ final class RecoveryPointManager {
     }
     List<String> folders = namesVersion > flushedNamesVersion ? foldersUp() : List.of();
     var scope =
-        new FlushTicket.Scope(body.disk, files, passing, folders, namesVersion, flushesCheckpoint);
+        new FlushTicket.Scope(
+            body.disk,
+            files,
+            passing,
+            folders,
+            namesVersion,
+            flushesCheckpoint,
+            unflushedEpochFile(),
+            epochsVersion);
     long end = body.history().end();
     if (!wanted && appendedSince < body.settings().checkpointBytes()) {
       return new FlushTicket(scope, body.generation(), end, Optional.empty(), Optional.empty());
@@ -128,6 +148,7 @@ final class RecoveryPointManager {
 
   /** See {@link PartitionLog#flushRecords}. */
   void flushRecords() {
+    unflushedEpochFile().ifPresent(EpochFile::flush);
     filesToFlush().forEach(DiskFile::flush);
     if (namesVersion > flushedNamesVersion) {
       foldersUp().forEach(body.disk::flushFolder);
@@ -136,6 +157,7 @@ final class RecoveryPointManager {
 
   void flushed(FlushTicket ticket) {
     flushedNamesVersion = Math.max(flushedNamesVersion, ticket.scope().namesVersion());
+    flushedEpochsVersion = Math.max(flushedEpochsVersion, ticket.scope().epochsVersion());
     if (recoveryPointFiles.flushed(ticket.scope().checkpointSequence())
         && flushing.isPresent()
         && flushing.get().sequence() == ticket.scope().checkpointSequence()) {

@@ -246,7 +246,8 @@ public final class ClusterImage {
         changedPartitions,
         removedPartitions,
         configs.brokersDiffer(before.configs)
-            || DurabilityLevel.isReached(this) != DurabilityLevel.isReached(before));
+            || DurabilityLevel.isReached(this) != DurabilityLevel.isReached(before)
+            || level(Feature.STORAGE_VERSION) != before.level(Feature.STORAGE_VERSION));
   }
 
   private record Collecting<V>(List<V> changed, List<V> gone) implements SortedTree.DiffVisitor<V> {

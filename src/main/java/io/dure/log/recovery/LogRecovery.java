@@ -6,6 +6,7 @@ import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.Identity;
 import io.dure.log.compaction.SegmentWriter;
+import io.dure.log.format.BatchCheck;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.producer.AbortedReplay;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Restores a log from its folder after any kind of stop. Nothing below the recovery point is read.
@@ -47,12 +49,12 @@ public final class LogRecovery {
   private long checkpointEnd;
   private long scannedBytes;
   private final long leastEnd;
-  private final long mostEpoch;
+  private final EpochCheck epochCheck;
   private boolean damaged;
 
   /**
    * @param leastEnd everything below (exclusive) was durable, as the caller knows
-   * @param mostEpoch the largest epoch (inclusive) that a record can have
+   * @param adoptedEpoch the newest epoch that the replica is known to have adopted, or -1
    */
   public LogRecovery(
       Disk disk,
@@ -60,7 +62,7 @@ public final class LogRecovery {
       LogSettings settings,
       RecoveryPointFiles recoveryPointFiles,
       long leastEnd,
-      long mostEpoch) {
+      int adoptedEpoch) {
     this.disk = disk;
     this.folder = folder;
     this.settings = settings;
@@ -68,7 +70,8 @@ public final class LogRecovery {
     this.snapshots = new ProducerSnapshots(disk, folder);
     this.damageQuarantine = new DamageQuarantine(disk, folder);
     this.leastEnd = leastEnd;
-    this.mostEpoch = mostEpoch;
+    this.epochCheck =
+        new EpochCheck(new EpochFile(disk, folder), new UnrecordedEpochs(adoptedEpoch));
   }
 
   /**
@@ -331,6 +334,7 @@ public final class LogRecovery {
     long fileBytes = file.size();
     ByteBuffer chunk = ByteBuffer.allocate(0);
     int at = 0;
+    EpochCheck.Verdict verdict = EpochCheck.Verdict.VALID;
     while (segment.sizeBytes() < fileBytes) {
       if (chunk.limit() - at < BatchFormat.HEADER_BYTES) {
         chunk =
@@ -346,8 +350,11 @@ public final class LogRecovery {
         chunk = read(file, segment.sizeBytes(), Math.min(Math.max(CHUNK_BYTES, size), room));
         at = 0;
       }
-      if (!BatchFormat.crcMatches(chunk, at, size)
-          || isEpochContradicted(chunk, at, file, segment.sizeBytes() + size)) {
+      if (!BatchFormat.crcMatches(chunk, at, size)) {
+        break;
+      }
+      verdict = checkEpoch(chunk, at, file, segment.sizeBytes() + size);
+      if (verdict != EpochCheck.Verdict.VALID) {
         break;
       }
       writeAgain(file, segment.sizeBytes(), chunk.slice(at, size));
@@ -359,9 +366,16 @@ public final class LogRecovery {
       at += size;
     }
     long end = segment.sizeBytes();
-    if (end < fileBytes
-        && hasNonZero(file, end, fileBytes)
-        && !TornWrite.explains(file, end, history.end())) {
+    boolean isDamaged =
+        switch (verdict) {
+          case DAMAGED -> true;
+          case UNCONFIRMED -> false;
+          case VALID ->
+              end < fileBytes
+                  && hasNonZero(file, end, fileBytes)
+                  && !TornWrite.explains(file, end, history.end());
+        };
+    if (isDamaged) {
       damaged(
           "%s is damaged at byte %d, offset %d"
               .formatted(Segment.name(segment.base()), end, history.end()));
@@ -386,29 +400,29 @@ public final class LogRecovery {
   }
 
   private boolean headerFits(ByteBuffer chunk, int at, long room) {
-    return BatchFormat.flaw(chunk, at, room).isEmpty()
-        && BatchFormat.baseOffset(chunk, at) == history.end()
-        && BatchFormat.leaderEpoch(chunk, at) >= history.lastEpoch()
-        && BatchFormat.leaderEpoch(chunk, at) <= mostEpoch;
+    return BatchCheck.headerFlaw(chunk, at, room, history.end()).isEmpty();
   }
 
   /**
-   * Whether this batch begins an epoch, and the one after it has an earlier epoch that fits the log
-   * before both. No checksum covers the epoch, so either of the two may be the damaged one.
-   *
    * @param nextAt the position of the next batch in the file
    */
-  private boolean isEpochContradicted(ByteBuffer chunk, int at, DiskFile file, long nextAt) {
-    int epoch = BatchFormat.leaderEpoch(chunk, at);
-    if (epoch == history.lastEpoch()) {
-      return false;
-    }
-    ByteBuffer next = read(file, nextAt, BatchFormat.HEADER_BYTES);
-    return next.limit() == BatchFormat.HEADER_BYTES
-        && BatchFormat.baseOffset(next, 0) == BatchFormat.endOffset(chunk, at)
-        && BatchFormat.leaderEpoch(next, 0) >= history.lastEpoch()
-        && BatchFormat.leaderEpoch(next, 0) < epoch
-        && BatchFormat.flaw(next, 0, file.size() - nextAt).isEmpty(); // else it is a torn write
+  private EpochCheck.Verdict checkEpoch(ByteBuffer chunk, int at, DiskFile file, long nextAt) {
+    long nextOffset = BatchFormat.endOffset(chunk, at);
+    return epochCheck.check(
+        new EpochCheck.Batch(
+            history.end(),
+            BatchFormat.leaderEpoch(chunk, at),
+            history.lastEpoch(),
+            () -> epochAt(file, nextAt, nextOffset)));
+  }
+
+  /** The epoch of the batch at {@code position}; empty if its header is missing or torn. */
+  private static OptionalInt epochAt(DiskFile file, long position, long baseOffset) {
+    ByteBuffer header = read(file, position, BatchFormat.HEADER_BYTES);
+    return header.limit() == BatchFormat.HEADER_BYTES
+            && BatchCheck.headerFlaw(header, 0, file.size() - position, baseOffset).isEmpty()
+        ? OptionalInt.of(BatchFormat.leaderEpoch(header, 0))
+        : OptionalInt.empty();
   }
 
   /**

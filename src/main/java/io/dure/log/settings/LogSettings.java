@@ -20,6 +20,7 @@ import java.util.function.Consumer;
  *     timestamp
  * @param preallocate whether a new segment takes its full size on disk at once
  * @param acknowledgesUnflushed whether a replica acknowledges records that it has not flushed yet
+ * @param recordsEpochs whether the log may create its epoch file, which storage version 1 adds
  * @param retention which old segments are dropped
  * @param compactionSettings whether and how old values of keys are dropped
  */
@@ -35,6 +36,7 @@ public record LogSettings(
     boolean appendTime,
     boolean preallocate,
     boolean acknowledgesUnflushed,
+    boolean recordsEpochs,
     Retention retention,
     CompactionSettings compactionSettings) {
   /** Zeros are written ahead in chunks of this size, which doubles while a log keeps growing. */
@@ -52,6 +54,7 @@ public record LogSettings(
           4 << 20,
           256 << 10,
           86_400_000,
+          false,
           false,
           false,
           false,
@@ -113,6 +116,10 @@ public record LogSettings(
     return with(draft -> draft.acknowledgesUnflushed = on);
   }
 
+  public LogSettings withRecordsEpochs(boolean on) {
+    return with(draft -> draft.recordsEpochs = on);
+  }
+
   public LogSettings withRetention(Retention wanted) {
     return with(draft -> draft.retention = wanted);
   }
@@ -140,6 +147,7 @@ public record LogSettings(
     private boolean appendTime;
     private boolean preallocate;
     private boolean acknowledgesUnflushed;
+    private boolean recordsEpochs;
     private Retention retention;
     private CompactionSettings compactionSettings;
 
@@ -155,6 +163,7 @@ public record LogSettings(
       appendTime = of.appendTime;
       preallocate = of.preallocate;
       acknowledgesUnflushed = of.acknowledgesUnflushed;
+      recordsEpochs = of.recordsEpochs;
       retention = of.retention;
       compactionSettings = of.compactionSettings;
     }
@@ -172,6 +181,7 @@ public record LogSettings(
           appendTime,
           preallocate,
           acknowledgesUnflushed,
+          recordsEpochs,
           retention,
           compactionSettings);
     }

@@ -29,6 +29,7 @@ import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.UnreadableFileRewrite;
 import java.util.ArrayDeque;
@@ -94,7 +95,15 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     PartitionLog log = stored.log();
     this.published = new PublishedMetadata(context, stored.snapshot());
     this.committed =
-        new CommittedMetadata(context, published, previousIncarnations, this::on, onPublished);
+        new CommittedMetadata(
+            context,
+            published,
+            previousIncarnations,
+            this::on,
+            image -> {
+              log.settings(LogSettingsFactory.withFormatsOf(image, log.settings()));
+              onPublished.accept(image);
+            });
     this.completeness = CompletenessReporter.ofMetadata(log);
     previousIncarnations.onSnapshot(stored.snapshot());
     this.rememberedVoters = image().voters();

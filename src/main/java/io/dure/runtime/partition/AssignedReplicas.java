@@ -191,8 +191,12 @@ final class AssignedReplicas {
   private LogSettings settingsOf(TopicImage topic) {
     NodeSettings node = context.settings();
     TopicSettings inForce = TopicSettings.inForce(topic, image, node.self(), node.started());
-    return LogSettingsFactory.topic(
-        inForce, topic.internal(), inForce(BrokerKeys.PRODUCER_EXPIRY_MS, node.producerExpiryMs()));
+    return LogSettingsFactory.withFormatsOf(
+        image,
+        LogSettingsFactory.topic(
+            inForce,
+            topic.internal(),
+            inForce(BrokerKeys.PRODUCER_EXPIRY_MS, node.producerExpiryMs())));
   }
 
   /**

@@ -3,13 +3,20 @@ package io.dure.runtime.settings;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
+import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigKey;
+import io.dure.metadata.Feature;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
 
 /** Derives the settings of logs from those of their topic and node. */
 public final class LogSettingsFactory {
   private LogSettingsFactory() {}
+
+  /** The settings with the file formats that the cluster's storage version allows. */
+  public static LogSettings withFormatsOf(ClusterImage image, LogSettings settings) {
+    return settings.withRecordsEpochs(image.level(Feature.STORAGE_VERSION) >= 1);
+  }
 
   /**
    * @param internal whether the topic is one of the cluster's own
