@@ -151,6 +151,22 @@ final class Membership {
     return addresses;
   }
 
+  /**
+   * The check for a start as the only voter.
+   *
+   * @param own the addresses of this broker
+   */
+  OnlyVoterCheck onlyVoterCheck(Config config, List<Endpoint> own) throws ConfigException {
+    // A single founder is this broker, however its address is written.
+    List<Endpoint> self = new ArrayList<>(own);
+    if (founders.size() == 1) {
+      self.add(founders.getFirst().address());
+    }
+    return new OnlyVoterCheck(
+        addresses.stream().distinct().filter(address -> !self.contains(address)).toList(),
+        founders.size() > 1 || !self.containsAll(joined(config)));
+  }
+
   Optional<List<NodeId>> voters() {
     return voters;
   }

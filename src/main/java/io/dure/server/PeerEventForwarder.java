@@ -12,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -22,8 +21,7 @@ import java.util.function.Function;
 final class PeerEventForwarder implements PeerEvents {
   private final NodeIdentity identity;
   private final PeerComparedClock clock;
-  private final Consumer<PeerHello> onMet;
-  private final Consumer<String> onRefused;
+  private final Listener listener;
   private final Function<String, JoinRequest.Answer> onJoin;
 
   private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
@@ -31,28 +29,50 @@ final class PeerEventForwarder implements PeerEvents {
   /** Processes of this broker that peers know and its data folder does not. */
   private final Set<UUID> missingProcesses = ConcurrentHashMap.newKeySet();
 
+  /** The node once it has read its data directory. It checks the hellos of peers from then on. */
+  private volatile Optional<Node> opened = Optional.empty();
+
+  /** The node once it has started. */
   private volatile Optional<Node> node = Optional.empty();
 
+  /** Receives the events of handshakes, on an event loop. */
+  interface Listener {
+    /** Gets the hello of a peer, whichever side has connected. */
+    void onMet(PeerHello peer);
+
+    /** A peer knows a process of this broker that did not use this data directory. */
+    void onOutdated();
+
+    /** A peer has accepted this broker's hello. Follows {@link #onOutdated}, if any. */
+    void onConnected(NodeId peer);
+
+    /** Gets the reason why a peer does not belong to this broker's cluster. */
+    void onRefused(String reason);
+  }
+
   /**
-   * @param onMet gets the hello of each broker that connects
-   * @param onRefused gets the reason why a peer does not belong to this broker's cluster
    * @param onJoin answers a new node that shows a join token
    */
   PeerEventForwarder(
       NodeIdentity identity,
       PeerComparedClock clock,
-      Consumer<PeerHello> onMet,
-      Consumer<String> onRefused,
+      Listener listener,
       Function<String, JoinRequest.Answer> onJoin) {
     this.identity = identity;
     this.clock = clock;
-    this.onMet = onMet;
-    this.onRefused = onRefused;
+    this.listener = listener;
     this.onJoin = onJoin;
   }
 
-  /** The node has started. */
-  void attach(Node started) {
+  void onOpened(Node unstarted) {
+    opened = Optional.of(unstarted);
+  }
+
+  /** Starts the node, and passes events to it from now on. */
+  void start(Node started) {
+    // An only voter elects itself in its first step, unless it knows that it is incomplete.
+    missingProcesses.forEach(started::livedOn);
+    started.start();
     node = Optional.of(started);
     missingProcesses.forEach(started::livedOn);
     connected.forEach(started::peerConnected);
@@ -66,13 +86,14 @@ final class PeerEventForwarder implements PeerEvents {
   @Override
   public void met(PeerHello peer) {
     clock.onPeerTime(peer.node(), peer.wallMs());
-    onMet.accept(peer);
+    listener.onMet(peer);
   }
 
   @Override
   public void connected(NodeId peer) {
     connected.add(peer);
     node.ifPresent(here -> here.peerConnected(peer));
+    listener.onConnected(peer);
   }
 
   @Override
@@ -89,7 +110,7 @@ final class PeerEventForwarder implements PeerEvents {
 
   @Override
   public Optional<String> objection(PeerHello peer) {
-    ClusterImage image = node.map(Node::image).orElse(ClusterImage.EMPTY);
+    ClusterImage image = opened.map(Node::image).orElse(ClusterImage.EMPTY);
     return Admission.objection(identity.meta(), image, clock.wallMs(), peer);
   }
 
@@ -98,12 +119,13 @@ final class PeerEventForwarder implements PeerEvents {
     // A broker of an earlier release does not name the processes that its data folder has seen.
     return peer.dataFolderHistory().processes().isEmpty()
         ? Optional.empty()
-        : node.flatMap(here -> here.missingLife(peer.node(), peer.dataFolderHistory()));
+        : opened.flatMap(here -> here.missingLife(peer.node(), peer.dataFolderHistory()));
   }
 
   @Override
   public void onMissingProcess(UUID process) {
     node.ifPresentOrElse(here -> here.livedOn(process), () -> missingProcesses.add(process));
+    listener.onOutdated();
   }
 
   @Override
@@ -113,6 +135,6 @@ final class PeerEventForwarder implements PeerEvents {
 
   @Override
   public void refused(String reason) {
-    onRefused.accept(reason);
+    listener.onRefused(reason);
   }
 }

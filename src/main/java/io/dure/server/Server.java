@@ -33,9 +33,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts one broker, part by part. It listens first, so that other brokers can learn its node id;
- * starts its {@link Node} once the voters of the metadata quorum are known; and lets requests in
- * when it is registered with the controller, or after a moment without a majority, to answer what
- * it can without one. Confined to the main thread; other threads post tasks to it.
+ * starts its {@link Node} once the voters of the metadata quorum are known ({@link NodeStarter});
+ * and lets requests in when it is registered with the controller, or after a moment without a
+ * majority, to answer what it can without one. Confined to the main thread; other threads post
+ * tasks to it.
  */
 final class Server {
   private static final Logger log = LoggerFactory.getLogger(Server.class);
@@ -86,6 +87,8 @@ final class Server {
   private final PeerLinks peers;
   private final NodeConsole console;
   private final Membership membership;
+  private final OnlyVoterCheck onlyVoterCheck;
+  private final NodeStarter starter;
 
   private volatile Optional<Node> node = Optional.empty();
   private volatile Optional<ApiHandlers> handlers = Optional.empty();
@@ -102,14 +105,14 @@ final class Server {
     this.config = config;
     this.announce = announce;
     disk = FileDisk.open(Path.of(config.get(Settings.LOG_DIRS)));
+    DivergedMarker.rejectIfPresent(disk, disk.root().toString());
     security = ServerSecurity.open(config, disk, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
     var process = new UUID(rng.nextLong(), rng.nextLong());
     openToAll = listeners.openToAll(AuthorizerServerSettings.authorizer(config).isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
     threads = new NodeThreads(config.get(Settings.LOOPS), clock, fatalErrors);
-    peerEvents =
-        new PeerEventForwarder(identity, clock, this::onMet, this::onRefused, security::answer);
+    peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::answer);
     peers =
         new PeerLinks(
             threads.sockets(),
@@ -133,6 +136,10 @@ final class Server {
     addresses = listeners.addresses(identity.node());
     identity.advertise(addresses.main(), addresses.further());
     membership = Membership.of(config, identity.meta(), identity.address());
+    onlyVoterCheck =
+        membership.onlyVoterCheck(
+            config, List.of(identity.address(), config.get(Settings.LISTENERS)));
+    starter = new NodeStarter(onlyVoterCheck, clock);
     peers.introduce(identity.hello());
   }
 
@@ -168,7 +175,7 @@ final class Server {
       introduce(); // the other founders need the token before this node serves
     }
     if (membership.voters().isPresent()) {
-      startNode(identity.meta(), membership.voters().get());
+      openNode(identity.meta(), membership.voters().get());
     }
     // Not before: brokers that connect are told if their data folder is too old, as the node knows.
     listeners.start();
@@ -198,20 +205,51 @@ final class Server {
 
   // ---- starting the node
 
-  private void onMet(PeerHello peer) {
-    addresses.met(peer);
-    post(() -> {
-      if (node.isEmpty() && membership.onMet(peer)) {
-        MetaProperties meta = identity.meta();
-        startNode(
-            peer.cluster().map(meta::withCluster).orElse(meta), membership.voters().orElseThrow());
-      }
-    });
+  /** Moves the events of handshakes to the main thread. */
+  private final class Handshakes implements PeerEventForwarder.Listener {
+    @Override
+    public void onMet(PeerHello peer) {
+      addresses.met(peer);
+      post(() -> {
+        if (peer.cluster().isPresent()) {
+          onlyVoterCheck.onMember(peer.node());
+        }
+        if (membership.onMet(peer)) {
+          MetaProperties meta = identity.meta();
+          openNode(
+              peer.cluster().map(meta::withCluster).orElse(meta),
+              membership.voters().orElseThrow());
+        }
+      });
+    }
+
+    @Override
+    public void onOutdated() {
+      post(() -> {
+        onlyVoterCheck.onOutdated();
+        if (starter.hasDiverged()) {
+          DivergedMarker.write(disk);
+          DivergedMarker.rejectIfPresent(disk, disk.root().toString());
+        }
+      });
+    }
+
+    @Override
+    public void onConnected(NodeId peer) {
+      post(() -> {
+        onlyVoterCheck.onResponse(peer);
+        starter.startIfAllowed();
+      });
+    }
+
+    @Override
+    public void onRefused(String reason) {
+      Server.this.onRefused(reason);
+    }
   }
 
-  private void startNode(MetaProperties meta, List<NodeId> voters) {
+  private void openNode(MetaProperties meta, List<NodeId> voters) {
     remember(meta.withVoters(voters));
-    Loop home = threads.first();
     var environment =
         new NodeEnvironment(
             disk,
@@ -223,6 +261,15 @@ final class Server {
             peers,
             fatalErrors);
     Node fresh = NodeFactory.make(config, identity, environment);
+    peerEvents.onOpened(fresh);
+    starter.onOpened(identity.node(), fresh.metadata(), () -> startNode(fresh));
+    if (starter.waitsFor().isPresent()) {
+      threads.first().schedule(OnlyVoterCheck.GRACE_MS, () -> post(starter::startIfAllowed));
+    }
+  }
+
+  private void startNode(Node fresh) {
+    Loop home = threads.first();
     NodeCluster cluster = NodeCluster.of(identity.node(), fresh, clock, rng, addresses);
     var nodes = new NodeClient(cluster);
     client = Optional.of(nodes);
@@ -251,9 +298,8 @@ final class Server {
     fresh.onImage(this::exitOnUnsupportedFeatureLevel);
     fresh.onImage(console::onImage);
     fresh.onImage(image -> post(() -> onImage(image)));
-    fresh.start();
+    peerEvents.start(fresh);
     node = Optional.of(fresh);
-    peerEvents.attach(fresh);
     home.schedule(OPEN_ANYWAY_MS, () -> post(this::openForRequests));
     post(() -> onImage(fresh.image()));
   }
@@ -336,7 +382,10 @@ final class Server {
 
   private void report() {
     post(() -> {
-      if (node.isEmpty()) {
+      starter.startIfAllowed();
+      if (starter.waitsFor().isPresent()) {
+        log.warn("still waiting for {}", starter.waitsFor().get());
+      } else if (node.isEmpty()) {
         log.info("waiting for {}", membership.waitsFor());
       } else if (!serving) {
         exitIfMetadataIsLost();

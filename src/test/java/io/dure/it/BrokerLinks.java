@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -27,13 +28,16 @@ final class BrokerLinks implements AutoCloseable {
    */
   private static final int SENDER_AT = 4 + 2 + 2 + 4 + 2;
 
-  private static final int CLIENT = 0;
+  /** Stands for all clients where a broker id is expected. */
+  static final int CLIENT = 0;
+
   private static final int CHUNK_BYTES = 64 * 1024;
 
   private record Link(int from, int to) {}
 
   private final List<ServerSocket> doors = new ArrayList<>();
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Map<Socket, Link> openedBy = new ConcurrentHashMap<>();
   // Guarded by itself; threads that wait for a change are notified.
   private final Set<Link> held = new HashSet<>();
 
@@ -80,6 +84,7 @@ final class BrokerLinks implements AutoCloseable {
         read = head.length;
       }
       int sender = from;
+      openedBy.put(near, new Link(sender, to));
       awaitOpen(new Link(sender, to));
       far.getOutputStream().write(head, 0, read);
       Thread.ofVirtual().start(() -> pump(far, near, new Link(to, sender)));
@@ -116,6 +121,23 @@ final class BrokerLinks implements AutoCloseable {
   void hold(int from, int to) {
     synchronized (held) {
       held.add(new Link(from, to));
+    }
+  }
+
+  /** Lets the data that {@code from} sends to {@code to} pass again. */
+  void release(int from, int to) {
+    synchronized (held) {
+      held.remove(new Link(from, to));
+      held.notifyAll();
+    }
+  }
+
+  /** Closes the connections that {@code from} has opened to {@code to}; held data is lost. */
+  void disconnect(int from, int to) throws IOException {
+    for (Map.Entry<Socket, Link> connection : openedBy.entrySet()) {
+      if (connection.getValue().equals(new Link(from, to))) {
+        connection.getKey().close();
+      }
     }
   }
 
