@@ -10,6 +10,9 @@ import java.util.List;
  * <ul>
  *   <li>The file is written before the first batch of an epoch, and the next flush of the log
  *       includes it. Other appends and flushes do not touch it.
+ *   <li>If the replica has not durably adopted that epoch yet, which is rare, the file is flushed
+ *       before the batch is written. So a crash cannot leave a batch whose epoch is in neither
+ *       place, and recovery knows such a batch to be damaged.
  *   <li>Entries of batches that were truncated or lost are removed durably before other batches
  *       take their offsets. After a power cut they would make these batches look damaged.
  *   <li>The file is created at storage version 1. Once it exists it is maintained whatever the
@@ -27,6 +30,7 @@ final class EpochRecorder {
   private final LogState body;
   private final RecoveryPointManager points;
   private State state = State.UNKNOWN;
+  private int adoptedEpoch = -1;
 
   EpochRecorder(LogState body, RecoveryPointManager points) {
     this.body = body;
@@ -46,6 +50,11 @@ final class EpochRecorder {
     }
   }
 
+  /** The replica has durably adopted {@code epoch}. */
+  void onAdopted(int epoch) {
+    adoptedEpoch = epoch;
+  }
+
   /** The log was truncated or reset. */
   void onTruncated() {
     state = State.UNKNOWN;
@@ -62,6 +71,10 @@ final class EpochRecorder {
           write(extended);
         }
       }
+    }
+    int epoch = extended.lastEpoch();
+    if (state == State.CURRENT && epoch != history.lastEpoch() && epoch > adoptedEpoch) {
+      body.epochFile().flush();
     }
   }
 

@@ -92,8 +92,8 @@ public final class PartitionLog implements AutoCloseable {
    * @param leastEnd everything below (exclusive) was durable. It tells missing files from files
    *     that were never written. The caller compares it with the end of the log, after it has
    *     replayed the journal
-   * @param lastEpoch the newest epoch that this replica is known to have adopted, or -1. It limits
-   *     the epochs of batches that the log's epoch file does not cover
+   * @param lastEpoch the newest epoch that this replica is known to have adopted, or -1. It must
+   *     not be below an epoch that was passed to {@link #onEpochAdopted}
    */
   public static PartitionLog open(
       Disk disk, String folder, LogSettings settings, long leastEnd, int lastEpoch) {
@@ -106,6 +106,7 @@ public final class PartitionLog implements AutoCloseable {
             body,
             new RecoveryPointManager(body, recoveryPointFiles, found),
             new DamageQuarantine(disk, folder).reason());
+    log.onEpochAdopted(lastEpoch);
     log.epochRecorder.onOpened(found.recoveryPoint().end());
     return log;
   }
@@ -227,6 +228,14 @@ public final class PartitionLog implements AutoCloseable {
   }
 
   // ---- append ----
+
+  /**
+   * Notes that the replica has durably adopted {@code epoch}. The first append of a later epoch
+   * blocks for a flush of the epoch file.
+   */
+  public void onEpochAdopted(int epoch) {
+    epochRecorder.onAdopted(epoch);
+  }
 
   /**
    * Appends producers' batches that have passed {@link ProducedBatches#check} and {@link

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
 /**
  * Decides whether recovery accepts the leader epoch of a batch past the recovery point, by the
  * log's {@link EpochFile}. Every flush of a batch of a new epoch includes that file, so the file
- * has the epoch of every batch that was flushed.
+ * has the epoch of every batch that was flushed. It also has the epoch of every batch that was
+ * written before the replica had durably adopted that epoch.
  *
  * <pre>
  * epoch of the batch    other evidence                         verdict
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
  * lower than recorded   -                                      DAMAGED
  * higher than recorded  the file has a later entry             DAMAGED
  * higher than recorded  the next batch has a lower epoch       DAMAGED
+ * higher than recorded  the replica has not adopted the epoch  DAMAGED
  * higher than recorded  none                                   UNCONFIRMED
  * not recorded          no valid file covers the offset        see {@link UnrecordedEpochs}
  * </pre>
@@ -43,6 +45,7 @@ final class EpochCheck {
   record Batch(long offset, int epoch, int previousEpoch, Supplier<OptionalInt> nextEpoch) {}
 
   private final EpochFile file;
+  private final int adoptedEpoch;
   private final UnrecordedEpochs unrecorded;
 
   /** Read for the first batch: after a clean shutdown there is none. */
@@ -51,9 +54,13 @@ final class EpochCheck {
   /** How many entries start at or before the last batch that was checked. */
   private int passed;
 
-  EpochCheck(EpochFile file, UnrecordedEpochs unrecorded) {
+  /**
+   * @param adoptedEpoch the newest epoch that the replica is known to have adopted, or -1
+   */
+  EpochCheck(EpochFile file, int adoptedEpoch) {
     this.file = file;
-    this.unrecorded = unrecorded;
+    this.adoptedEpoch = adoptedEpoch;
+    this.unrecorded = new UnrecordedEpochs(adoptedEpoch);
   }
 
   /** Batches must be checked in the order of their offsets. */
@@ -76,6 +83,7 @@ final class EpochCheck {
     boolean contradicted =
         batch.epoch() < expected
             || passed < recorded.size()
+            || batch.epoch() > adoptedEpoch
             || batch.nextEpoch().get().orElse(batch.epoch()) < batch.epoch();
     return contradicted ? Verdict.DAMAGED : Verdict.UNCONFIRMED;
   }

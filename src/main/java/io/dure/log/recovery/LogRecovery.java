@@ -70,8 +70,7 @@ public final class LogRecovery {
     this.snapshots = new ProducerSnapshots(disk, folder);
     this.damageQuarantine = new DamageQuarantine(disk, folder);
     this.leastEnd = leastEnd;
-    this.epochCheck =
-        new EpochCheck(new EpochFile(disk, folder), new UnrecordedEpochs(adoptedEpoch));
+    this.epochCheck = new EpochCheck(new EpochFile(disk, folder), adoptedEpoch);
   }
 
   /**

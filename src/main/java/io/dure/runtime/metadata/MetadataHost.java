@@ -389,6 +389,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
   /** The state is durable. */
   void onPersisted(QuorumState state) {
     boolean before = quorum.replica().durable().isIncomplete();
+    groupCommitLog.log().onEpochAdopted(state.epoch());
     on(new QuorumEvent.Persisted(state));
     if (!closed && before && !quorum.replica().durable().isIncomplete()) {
       groupCommitLog.log().markComplete();

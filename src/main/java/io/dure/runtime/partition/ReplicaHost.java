@@ -372,6 +372,7 @@ public final class ReplicaHost {
   /** The state is durable. */
   void onPersisted(ReplicaState state) {
     boolean before = replica.durable().isIncomplete();
+    groupCommitLog.log().onEpochAdopted(state.epoch());
     on(new ReplicaEvent.Persisted(state));
     start.onFlushed();
     if (!closed && before && !replica.durable().isIncomplete()) {

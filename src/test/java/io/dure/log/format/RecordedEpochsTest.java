@@ -25,8 +25,10 @@ class RecordedEpochsTest {
   private static final LogSettings SETTINGS = LogSettings.DEFAULT.withRecordsEpochs(true);
   private static final int BATCH_BYTES = LogFixture.batch(1, 100, 0).remaining();
 
+  private static final int ADOPTED_EPOCH = 8;
+
   private SimDisk disk = new SimDisk(new SimRng(7));
-  private PartitionLog log = PartitionLog.open(disk, FOLDER, SETTINGS);
+  private PartitionLog log = PartitionLog.open(disk, FOLDER, SETTINGS, 0, ADOPTED_EPOCH);
 
   private void append(int... epochs) {
     for (int epoch : epochs) {
@@ -45,7 +47,7 @@ class RecordedEpochsTest {
   }
 
   private void reopen() {
-    log = PartitionLog.open(disk, FOLDER, SETTINGS);
+    log = PartitionLog.open(disk, FOLDER, SETTINGS, 0, ADOPTED_EPOCH);
   }
 
   /** Cuts the power after the segment, but not the epoch file, has reached the disk. */
@@ -81,6 +83,30 @@ class RecordedEpochsTest {
     reopen();
 
     assertThat(log.history().position()).isEqualTo(new LogPosition(2, 2));
+  }
+
+  @Test
+  void epochOfLastBatchThatWasNeverAdoptedIsDamage() {
+    appendAndFlush(2, 2, 2);
+    disk.crash();
+    setEpoch(2, ADOPTED_EPOCH + 1);
+
+    reopen();
+
+    assertThat(log.endOffset()).isEqualTo(2);
+    assertThat(log.lacks()).isPresent();
+  }
+
+  @Test
+  void epochThatIsNotAdoptedYetIsDurableBeforeItsFirstBatch() {
+    appendAndFlush(2);
+    append(ADOPTED_EPOCH + 1);
+    cutPowerAfterSegment();
+
+    reopen();
+
+    assertThat(log.history().position()).isEqualTo(new LogPosition(ADOPTED_EPOCH + 1, 2));
+    assertThat(log.lacks()).isEmpty();
   }
 
   @Test
@@ -231,7 +257,7 @@ class RecordedEpochsTest {
     appendAndFlush(2);
     log.close();
 
-    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT);
+    log = PartitionLog.open(disk, FOLDER, LogSettings.DEFAULT, 0, ADOPTED_EPOCH);
     appendAndFlush(3);
     cutPowerAfterSegment();
     reopen();
@@ -249,7 +275,7 @@ class RecordedEpochsTest {
         SETTINGS
             .withSegmentBytes(1_000 + rng.below(3_000))
             .withCheckpointBytes(1 + rng.below(5_000));
-    log = PartitionLog.open(disk, FOLDER, settings);
+    log = PartitionLog.open(disk, FOLDER, settings, 0, ADOPTED_EPOCH);
     for (int step = 0; step < 300; step++) {
       EpochHistory history = log.history();
       switch (rng.below(12)) {
@@ -268,7 +294,7 @@ class RecordedEpochsTest {
             disk.crashProcess();
             kept = history.end();
           }
-          log = PartitionLog.open(disk, FOLDER, settings);
+          log = PartitionLog.open(disk, FOLDER, settings, 0, ADOPTED_EPOCH);
           assertThat(log.lacks()).isEmpty();
           assertThat(log.endOffset()).isGreaterThanOrEqualTo(kept);
           assertThat(epochs(history))
