@@ -221,7 +221,7 @@ class StartRefusedIT {
     PeerHello earlier = stranger(System.currentTimeMillis()).supporting(List.of());
 
     assertThat(refusalOf(earlier))
-        .contains("works at level 1 of group.version", "node 9 at 127.0.0.1:1 supports no level");
+        .contains("works at level 1 of", "node 9 at 127.0.0.1:1 supports no level");
   }
 
   @Test

@@ -14,17 +14,15 @@ import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Retries of an idempotent producer that are older than its last five batches, on whole nodes. */
 class OldRetryTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
-  private PartitionId partition = PartitionId.METADATA;
+  private final PartitionId partition;
 
-  @BeforeEach
-  void createPartition() {
+  OldRetryTest() {
     client.awaitServing();
     partition = new PartitionId(client.createTopic("t", 1, 3), 0);
   }

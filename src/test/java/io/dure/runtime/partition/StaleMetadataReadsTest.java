@@ -15,21 +15,20 @@ import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
 import io.dure.wire.WireError;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A replaced leader that is cut off must not report that a client's position does not exist. */
 class StaleMetadataReadsTest {
   private final SimCluster cluster = new SimCluster(5, 3, 1).startAll();
   private final SimClient client = new SimClient(cluster);
-  private PartitionId partition = PartitionId.METADATA;
-  private NodeId stale = new NodeId(1);
-  private NodeId current = new NodeId(1);
-  private int staleEpoch;
-  private int currentEpoch;
+  private final PartitionId partition;
+  private final NodeId stale;
+  private final NodeId current;
+  private final int staleEpoch;
+  private final int currentEpoch;
 
-  @BeforeEach
-  void replaceLeaderWhileItIsCutOff() {
+  /** Replaces the leader while it is cut off. */
+  StaleMetadataReadsTest() {
     client.awaitServing();
     partition = new PartitionId(client.createTopic("t", 1, 3), 0);
     client.produceUntilCommitted(partition, "a");
