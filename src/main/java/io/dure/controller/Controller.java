@@ -143,6 +143,7 @@ public final class Controller {
       case ControllerEvent.RegistrationRequested e ->
           lives(active, active.brokerRegistrations.onRegistrationRequested(e));
       case ControllerEvent.FencesAnswered e -> active.partitionElections.onAnswers(e);
+      case ControllerEvent.QuorumWaited e -> active.partitionElections.onQuorumWaited(e);
       case ControllerEvent.InSyncReported e -> active.inSync.reported(e);
       case ControllerEvent.LoadsReported e -> active.balancerExecutor.onLoadsReported(e);
       case ControllerEvent.OpenedReported e -> active.inSync.opened(e);

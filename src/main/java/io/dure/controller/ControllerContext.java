@@ -266,6 +266,10 @@ final class ControllerContext {
     effects.add(new ControllerEffect.Reply(id, commandResult));
   }
 
+  void emit(ControllerEffect effect) {
+    effects.add(effect);
+  }
+
   void refuseRegistration(NodeId node, UUID process, String reason) {
     effects.add(new ControllerEffect.RegistrationRefused(node, process, reason));
   }

@@ -39,6 +39,13 @@ public sealed interface ControllerEffect {
 
   record FenceOf(PartitionId partition, int epoch) {}
 
+  /** For the log: elections wait up to {@code remainingMs} for replicas on these brokers. */
+  record WaitsForReplicas(List<NodeId> missing, int partitions, long remainingMs)
+      implements ControllerEffect {}
+
+  /** For the log: leaders were elected without the awaited replicas on these brokers. */
+  record WaitExpired(List<NodeId> missing, int partitions) implements ControllerEffect {}
+
   /** The process is not registered; the reason is for the operator of the broker. */
   record RegistrationRefused(NodeId node, UUID process, String reason)
       implements ControllerEffect {}

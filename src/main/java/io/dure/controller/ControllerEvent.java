@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
@@ -88,12 +89,28 @@ public sealed interface ControllerEvent {
    * @param start start of its log; everything before is deleted
    * @param end end (exclusive) of its log
    */
-  record FenceAnswer(PartitionId partition, int epoch, int joinedEpoch, long start, long end) {
+  record FenceAnswer(
+      PartitionId partition,
+      int epoch,
+      int joinedEpoch,
+      long start,
+      long end,
+      Assurance assurance) {
     /**
      * Stands for the epoch of a replica whose disk has failed. It takes part in no election until
      * its broker is restarted.
      */
     public static final int DISK_FAILED = -2;
+  }
+
+  /**
+   * The election that made this node the controller has waited for these voters since {@code
+   * sinceMs}, and ended without them.
+   */
+  record QuorumWaited(Set<NodeId> missing, long sinceMs) implements ControllerEvent {
+    public QuorumWaited {
+      missing = Set.copyOf(missing);
+    }
   }
 
   /** A leader reports its in-sync replicas. */

@@ -27,6 +27,8 @@ import java.util.Map;
  * @param maxRecordsPerBatch most leader changes in one batch of metadata records
  * @param balance settings of the balancer, unless the metadata log has others
  * @param groups limits of the settings that consumer groups may have of their own
+ * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
+ *     after an unclean stop; 0: not at all
  */
 public record ControllerSettings(
     int brokerSilenceMs,
@@ -43,7 +45,8 @@ public record ControllerSettings(
     int maxPartitions,
     int maxRecordsPerBatch,
     BalanceSettings balance,
-    GroupKeys.Brokers groups) {
+    GroupKeys.Brokers groups,
+    long uncleanRestartWaitMs) {
   public static final ControllerSettings DEFAULTS =
       new ControllerSettings(
           800,
@@ -60,7 +63,8 @@ public record ControllerSettings(
           200_000,
           1_000,
           BalanceSettings.DEFAULTS,
-          GroupKeys.Brokers.DEFAULTS);
+          GroupKeys.Brokers.DEFAULTS,
+          0);
 
   public ControllerSettings {
     started = Map.copyOf(started);
@@ -75,19 +79,36 @@ public record ControllerSettings(
 
   /** These settings with other defaults for topics. */
   public ControllerSettings withTopicDefaults(int partitions, int replicationFactor) {
-    return with(partitions, replicationFactor, started, balance, groups);
+    return with(partitions, replicationFactor, started, balance, groups, uncleanRestartWaitMs);
   }
 
   public ControllerSettings withStarted(Map<String, String> topicDefaults) {
-    return with(defaultPartitions, defaultReplicationFactor, topicDefaults, balance, groups);
+    return with(
+        defaultPartitions,
+        defaultReplicationFactor,
+        topicDefaults,
+        balance,
+        groups,
+        uncleanRestartWaitMs);
   }
 
   public ControllerSettings withBalance(BalanceSettings other) {
-    return with(defaultPartitions, defaultReplicationFactor, started, other, groups);
+    return with(
+        defaultPartitions, defaultReplicationFactor, started, other, groups, uncleanRestartWaitMs);
   }
 
   public ControllerSettings withGroups(GroupKeys.Brokers brokers) {
-    return with(defaultPartitions, defaultReplicationFactor, started, balance, brokers);
+    return with(
+        defaultPartitions,
+        defaultReplicationFactor,
+        started,
+        balance,
+        brokers,
+        uncleanRestartWaitMs);
+  }
+
+  public ControllerSettings withUncleanRestartWaitMs(long waitMs) {
+    return with(defaultPartitions, defaultReplicationFactor, started, balance, groups, waitMs);
   }
 
   private ControllerSettings with(
@@ -95,7 +116,8 @@ public record ControllerSettings(
       int replicationFactor,
       Map<String, String> topicDefaults,
       BalanceSettings otherBalance,
-      GroupKeys.Brokers brokers) {
+      GroupKeys.Brokers brokers,
+      long waitMs) {
     return new ControllerSettings(
         brokerSilenceMs,
         silenceDoublings,
@@ -111,6 +133,7 @@ public record ControllerSettings(
         maxPartitions,
         maxRecordsPerBatch,
         otherBalance,
-        brokers);
+        brokers,
+        waitMs);
   }
 }

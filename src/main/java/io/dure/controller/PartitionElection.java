@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.Assurance;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -27,7 +28,10 @@ final class PartitionElection {
    * @param standing empty if the replica's disk has failed
    */
   private record Answered(
-      Incarnation incarnation, long imageEnd, Optional<FenceResponses.FenceResponse> standing) {}
+      Incarnation incarnation,
+      long imageEnd,
+      Optional<FenceResponses.FenceResponse> standing,
+      Assurance assurance) {}
 
   /**
    * @param planned whether the partition has a live leader, but another replica should lead or
@@ -112,8 +116,9 @@ final class PartitionElection {
       NodeId from,
       Incarnation incarnation,
       long imageEnd,
-      FenceResponses.FenceResponse fenceResponse) {
-    answers.put(from, new Answered(incarnation, imageEnd, Optional.of(fenceResponse)));
+      FenceResponses.FenceResponse fenceResponse,
+      Assurance assurance) {
+    answers.put(from, new Answered(incarnation, imageEnd, Optional.of(fenceResponse), assurance));
   }
 
   /**
@@ -121,7 +126,7 @@ final class PartitionElection {
    * end.
    */
   void diskFailed(NodeId from, Incarnation incarnation, long imageEnd) {
-    answers.put(from, new Answered(incarnation, imageEnd, Optional.empty()));
+    answers.put(from, new Answered(incarnation, imageEnd, Optional.empty(), Assurance.INCOMPLETE));
   }
 
   /**
@@ -143,6 +148,33 @@ final class PartitionElection {
     Map<NodeId, FenceResponses.FenceResponse> standings = standings(context, image);
     standings.values().removeIf(fenceResponse -> !fenceResponse.isComplete());
     return new FenceResponses(image.votingSets(), standings);
+  }
+
+  /** The assurance of each live member that has answered, whether its answer counts or not. */
+  Map<NodeId, Assurance> assurances(ControllerContext context, PartitionImage image) {
+    Map<NodeId, Assurance> assurances = new HashMap<>();
+    answers.forEach((node, answer) ->
+        context
+            .image()
+            .broker(node)
+            .filter(
+                broker -> image.hasMember(node) && broker.live() && hasAnswerOf(broker, context))
+            .ifPresent(_ -> assurances.put(node, answer.assurance)));
+    return assurances;
+  }
+
+  /**
+   * As {@link #ballot}, but without unverified replicas if the other answers are enough. The end of
+   * such a replica is no evidence of what was committed, so it must not qualify a replica that is
+   * not the most advanced one.
+   */
+  FenceResponses verifiedBallot(ControllerContext context, PartitionImage image) {
+    FenceResponses all = ballot(context, image);
+    Map<NodeId, Assurance> assurances = assurances(context, image);
+    Map<NodeId, FenceResponses.FenceResponse> verified = new HashMap<>(all.answers());
+    verified.keySet().removeIf(node -> assurances.get(node) == Assurance.UNVERIFIED);
+    var rest = new FenceResponses(all.sets(), verified);
+    return rest.isEnough() ? rest : all;
   }
 
   /** Live members that have not answered yet. */

@@ -53,6 +53,7 @@ final class PartitionElections {
 
   private final ControllerContext context;
   private final StaleFenceProbes probes;
+  private final MissingReplicaWaits waits;
   private final Map<PartitionId, PartitionElection> open = new LinkedHashMap<>();
 
   /** Partitions that the previous controller may have left with an unfinished election. */
@@ -64,6 +65,11 @@ final class PartitionElections {
   PartitionElections(ControllerContext context) {
     this.context = context;
     this.probes = new StaleFenceProbes(context);
+    this.waits = new MissingReplicaWaits(context);
+  }
+
+  void onQuorumWaited(ControllerEvent.QuorumWaited event) {
+    waits.onQuorumWaited(event);
   }
 
   /**
@@ -185,7 +191,7 @@ final class PartitionElections {
     if (furthest.isEmpty() || topic.isEmpty()) {
       return false;
     }
-    open.remove(partition.id());
+    close(partition.id());
     BrokerImage leader = context.image().broker(furthest.get()).orElseThrow();
     VotingSet set = context.votingSet(topic.get().configs(), List.copyOf(left));
     FenceResponses.FenceResponse fenceResponse = Objects.requireNonNull(answers.get(leader.node()));
@@ -353,7 +359,8 @@ final class PartitionElections {
         event.from(),
         event.incarnation(),
         event.imageEnd(),
-        new FenceResponses.FenceResponse(answer.joinedEpoch(), answer.start(), answer.end()));
+        new FenceResponses.FenceResponse(answer.joinedEpoch(), answer.start(), answer.end()),
+        answer.assurance());
     if (raised) {
       askMissing(partitionElection, partition.get());
     }
@@ -369,7 +376,7 @@ final class PartitionElections {
     for (PartitionElection partitionElection : List.copyOf(open.values())) {
       Optional<PartitionImage> partition = context.image().partition(partitionElection.partition());
       if (partition.isEmpty()) {
-        open.remove(partitionElection.partition());
+        close(partitionElection.partition());
         continue;
       }
       if (decide(partitionElection, partition.get())) {
@@ -385,6 +392,7 @@ final class PartitionElections {
       }
     }
     context.flush();
+    waits.tick();
     if (!isFailingOver()) {
       checkNext();
       probes.tick(open.keySet());
@@ -467,6 +475,11 @@ final class PartitionElections {
     return partitionElection;
   }
 
+  private void close(PartitionId partition) {
+    open.remove(partition);
+    waits.forget(partition);
+  }
+
   private void askMissing(PartitionElection partitionElection, PartitionImage partition) {
     partitionElection.onFencesRequested(context.nowMs());
     partition.members().forEach(node -> requestFence(partitionElection, node));
@@ -490,12 +503,16 @@ final class PartitionElections {
     if (!responses.isEnough()) {
       return decideAfterMemoryLoss(partitionElection, partition);
     }
+    if (waits.delays(partitionElection, partition)) {
+      return false;
+    }
     ElectionResult electionResult;
     if (partitionElection.isPlanned()) {
       VotingSet wanted = VotingSetChanges.wanted(context, partition);
       List<NodeId> candidates = candidates(partitionElection, partition, wanted);
+      FenceResponses verified = partitionElection.verifiedBallot(context, partition);
       electionResult =
-          ElectionResult.planned(partition, responses, wanted, candidates, context::byLeadership);
+          ElectionResult.planned(partition, verified, wanted, candidates, context::byLeadership);
       if (!electionResult.isAsWished(wanted, candidates.getFirst())
           && mayBecomeBetter(partitionElection, responses, partition)) {
         return false;
@@ -509,7 +526,7 @@ final class PartitionElections {
         return false;
       }
     }
-    open.remove(partition.id());
+    close(partition.id());
     BrokerImage leader = context.image().broker(electionResult.leader()).orElseThrow();
     // A deletion that the image contains may not be durable yet on the replicas that answered.
     long logStart = Math.max(partition.logStart(), responses.logStart());

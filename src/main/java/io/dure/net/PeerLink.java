@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.net.login.OutgoingLogin;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsTransport;
+import io.dure.runtime.peer.PeerDialect;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -79,6 +80,7 @@ final class PeerLink implements SocketLoop.Channel {
   private final Owner owner;
   private final PeerSendQueue unsent;
 
+  private volatile PeerDialect dialect = PeerDialect.WITHOUT_ASSURANCES;
   private State state = State.WAITING;
   private Optional<TransportLayer> transport = Optional.empty();
   private Optional<SocketChannel> socket = Optional.empty();
@@ -372,6 +374,7 @@ final class PeerLink implements SocketLoop.Channel {
       owner.gone(lastPeer.get().node());
     }
     lastPeer = Optional.of(peer);
+    dialect = PeerDialect.of(peer.features());
     state = State.STREAMING;
     if (!owner.welcomed(this, peer)) {
       goneIsUnreported = false;
@@ -399,17 +402,25 @@ final class PeerLink implements SocketLoop.Channel {
 
   // ---- streaming
 
-  /** Queues a frame, on any thread; drops it if the queue is full or no stream is open. */
-  void offer(List<ByteBuffer> parts, long bytes) {
+  /** The dialect of the process that was connected last. Callable from any thread. */
+  PeerDialect dialect() {
+    return dialect;
+  }
+
+  /**
+   * Queues a frame, on any thread; drops it if the queue is full, if no stream is open, or if the
+   * peer has meanwhile been replaced by a process of another dialect.
+   */
+  void offer(List<ByteBuffer> parts, long bytes, PeerDialect encodedFor) {
     if (unsent.reserve(bytes)) {
-      sockets.loop().run(() -> enqueue(parts, bytes));
+      sockets.loop().run(() -> enqueue(parts, bytes, encodedFor));
     } else {
       sockets.loop().run(unsent::onDropped);
     }
   }
 
-  private void enqueue(List<ByteBuffer> parts, long bytes) {
-    if (state == State.STREAMING) {
+  private void enqueue(List<ByteBuffer> parts, long bytes, PeerDialect encodedFor) {
+    if (state == State.STREAMING && encodedFor == dialect) {
       unsent.add(parts);
     } else {
       unsent.giveBack(bytes);

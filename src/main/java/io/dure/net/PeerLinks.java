@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.runtime.peer.MalformedFrame;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
+import io.dure.runtime.peer.PeerDialect;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
@@ -137,7 +138,8 @@ public final class PeerLinks implements Outbox {
   }
 
   private static void sendFrame(PeerLink link, List<PeerMessage> messages) {
-    List<ByteBuffer> body = PeerCodec.encode(messages);
+    PeerDialect dialect = link.dialect();
+    List<ByteBuffer> body = PeerCodec.encode(dialect.translate(messages));
     int bytes = 0;
     for (ByteBuffer part : body) {
       bytes += part.remaining();
@@ -145,7 +147,7 @@ public final class PeerLinks implements Outbox {
     var frame = new ArrayList<ByteBuffer>(body.size() + 1);
     frame.add(ByteBuffer.allocate(4).putInt(0, bytes));
     frame.addAll(body);
-    link.offer(frame, bytes + 4L);
+    link.offer(frame, bytes + 4L, dialect);
   }
 
   /** Handles the connections that peers have opened. */

@@ -11,6 +11,7 @@ import io.dure.replication.ReplicaSettings;
 import io.dure.replication.ReplicaState;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -50,6 +51,9 @@ import java.util.Set;
  *   <li>A voter whose disk has lost something neither votes nor stands until it has joined an epoch
  *       again. If it has lost its votes, too, it first asks the others which epochs there are
  *       ({@link LostVoteRecovery}).
+ *   <li>After an unclean stop a voter may lack acknowledged records without knowing it. A candidate
+ *       whose bare majority depends on such a voter waits a bounded time for another one ({@link
+ *       MissingVoterWait}), unless a voter has seen the others fail ({@link ClusterContact}).
  *   <li>Voters change one at a time. The record of the change holds as soon as it is appended, so a
  *       majority of either set meets each majority of the other. A node votes even if its own log
  *       does not list it as a voter: the candidate's log decides which votes count.
@@ -59,6 +63,7 @@ public final class Quorum {
   private final NodeId self;
   private final QuorumContext context;
   private final QuorumElection quorumElection;
+  private final MissingVoterWait missingVoterWait;
   private final LeadershipTransfer transfer;
   private final Replica replica;
   private final VoterSets voters;
@@ -75,6 +80,7 @@ public final class Quorum {
    *     from now on
    * @param voterRecords finds changes of the voters in what is copied from a leader
    * @param flushedEnd the end (exclusive) of what is known to be durable, as in {@link Replica}
+   * @param uncleanRestart whether the previous process of this node did not stop cleanly
    */
   public Quorum(
       NodeId self,
@@ -83,6 +89,7 @@ public final class Quorum {
       QuorumState restored,
       EpochHistory history,
       long flushedEnd,
+      boolean uncleanRestart,
       QuorumSettings settings,
       ReplicaSettings replicaSettings) {
     this.self = self;
@@ -105,8 +112,10 @@ public final class Quorum {
             voterRecords,
             replica,
             newer ? Optional.empty() : restored.votedFor(),
-            restored.hasLostPromises());
-    this.quorumElection = new QuorumElection(context);
+            restored.hasLostPromises(),
+            uncleanRestart);
+    this.missingVoterWait = new MissingVoterWait(context);
+    this.quorumElection = new QuorumElection(context, missingVoterWait);
     this.transfer = new LeadershipTransfer(context);
   }
 
@@ -180,6 +189,16 @@ public final class Quorum {
     return context.liveness.patience(context.nowMs());
   }
 
+  /** Since when the cluster cannot have gone on without this process; empty if it can have. */
+  public OptionalLong inContactSinceMs() {
+    return context.contact.sinceMs();
+  }
+
+  /** The voters that this node's current or won election has waited for, if it had to wait. */
+  public Optional<AwaitedVoters> awaitedVoters() {
+    return missingVoterWait.awaited();
+  }
+
   // ---- who votes ----
 
   /**
@@ -228,6 +247,7 @@ public final class Quorum {
       case ReplicaEvent.PeerConnected(NodeId peer) -> {
         context.initialConnections.onPeer(peer);
         context.liveness.back(peer);
+        context.contact.onConnected(peer);
         context.inReplica(event);
       }
       case ReplicaEvent.Appended _,
@@ -258,7 +278,7 @@ public final class Quorum {
     if (message.epoch() < epoch()) {
       if (isLeaders(message) && leader().isEmpty()) {
         // That leader does not know that there is a newer epoch.
-        context.send(from, new QuorumMessage.VoteResponse(epoch(), false, false));
+        context.sendVote(from, epoch(), false, false);
       }
       return;
     }
@@ -268,6 +288,10 @@ public final class Quorum {
     }
     if (replica.leads()) {
       context.liveness.onResponse(from, context.nowMs());
+      if (voters().contains(from)
+          && context.liveness.hasMajorityContact(voters(), context.nowMs())) {
+        context.contact.onContact(context.nowMs());
+      }
       context.emit(new QuorumEffect.PeerHeard(from));
     } else if (leader().equals(Optional.of(from))) {
       onLeaderHeard();
@@ -300,6 +324,8 @@ public final class Quorum {
 
   private void onLeaderHeard() {
     context.liveness.leader(context.nowMs());
+    context.contact.onContact(context.nowMs());
+    missingVoterWait.reset();
     context.attempt.over(epoch());
     context.waitForLeader();
   }
@@ -318,6 +344,12 @@ public final class Quorum {
   }
 
   private void onLeaderTick() {
+    if (replica.isOpen()) {
+      missingVoterWait.reset();
+    }
+    if (voters().equals(List.of(self))) {
+      context.contact.onContact(context.nowMs());
+    }
     if (context.attempt.state() instanceof CandidateState.PreVote
         && context.attempt.isTime(context.nowMs())) {
       context.attempt.abandon();

@@ -1,5 +1,6 @@
 package io.dure.quorum;
 
+import io.dure.base.Assurance;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.log.format.BatchSpan;
@@ -9,6 +10,7 @@ import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
+import io.dure.replication.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,10 +36,16 @@ final class QuorumContext {
   final ElectionAttempt attempt;
   final QuorumLiveness liveness;
   final InitialConnections initialConnections;
+  final ClusterContact contact;
   LostVoteRecovery lostVotes;
 
   private final VoterRecords voterRecords;
   private Set<NodeId> brokers = Set.of();
+  private final boolean uncleanRestart;
+
+  /** Whether this process has joined an epoch with its leader, or as its leader. */
+  private boolean matched;
+
   private int seenEpoch;
   private boolean ticks;
   private long nowMs;
@@ -50,7 +58,8 @@ final class QuorumContext {
       VoterRecords voterRecords,
       Replica replica,
       Optional<NodeId> votedFor,
-      boolean promisesLost) {
+      boolean promisesLost,
+      boolean uncleanRestart) {
     this.self = self;
     this.settings = settings;
     this.voters = voters;
@@ -60,6 +69,8 @@ final class QuorumContext {
     this.attempt = new ElectionAttempt(self, settings, replica.epoch());
     this.liveness = new QuorumLiveness(self, settings);
     this.initialConnections = new InitialConnections(self, settings.connectingMs());
+    this.contact = new ClusterContact(self, settings);
+    this.uncleanRestart = uncleanRestart;
     this.lostVotes = new LostVoteRecovery(promisesLost);
     this.seenEpoch = replica.epoch();
   }
@@ -105,6 +116,16 @@ final class QuorumContext {
     return isVoter() && initialConnections.areAwaited(voters());
   }
 
+  Assurance assurance() {
+    if (isIncomplete()) {
+      return Assurance.INCOMPLETE;
+    }
+    if (!matched) {
+      return uncleanRestart ? Assurance.UNVERIFIED : Assurance.INTACT;
+    }
+    return contact.sinceMs().isPresent() ? Assurance.CURRENT : Assurance.INTACT;
+  }
+
   /** The members of the epoch that this node leads, or would lead. */
   Appointment appointment() {
     List<NodeId> copies =
@@ -143,6 +164,7 @@ final class QuorumContext {
     int before = replica.epoch();
     Optional<NodeId> leaderBefore = leader();
     List<ReplicaEffect> inner = replica.step(event);
+    matched |= replica.hasJoined() && (replica.leads() || replica.role() instanceof Role.Copying);
     if (replica.epoch() > before) {
       liveness.succeeded(leaderBefore, before, nowMs);
       vote.newEpoch(given);
@@ -203,6 +225,7 @@ final class QuorumContext {
     }
     if (ticks) {
       initialConnections.advanceTime(now - nowMs);
+      contact.onTick(now, now - nowMs, 2 * liveness.electionTimeoutMs(now));
     }
     ticks = true;
     nowMs = now;
@@ -219,6 +242,10 @@ final class QuorumContext {
 
   void send(NodeId to, QuorumMessage message) {
     effects.add(new QuorumEffect.Send(to, message));
+  }
+
+  void sendVote(NodeId to, int epoch, boolean preVote, boolean granted) {
+    send(to, new QuorumMessage.VoteResponse(epoch, preVote, granted, assurance()));
   }
 
   void sendOfReplica(NodeId to, ReplicaMessage message) {

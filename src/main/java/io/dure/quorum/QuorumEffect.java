@@ -2,6 +2,7 @@ package io.dure.quorum;
 
 import io.dure.base.NodeId;
 import io.dure.replication.ReplicaEffect;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,12 @@ public sealed interface QuorumEffect {
    * is alive.
    */
   record PeerHeard(NodeId node) implements QuorumEffect {}
+
+  /** For the log, once per election: it waits up to {@code remainingMs} for one of these voters. */
+  record WaitsForVoters(List<NodeId> missing, long remainingMs) implements QuorumEffect {}
+
+  /** For the log: the election continues without these voters. */
+  record WaitExpired(List<NodeId> missing) implements QuorumEffect {}
 
   /** The leader of the metadata log in {@code epoch}, as far as this node knows. */
   record LeaderIs(int epoch, Optional<NodeId> leader) implements QuorumEffect {}

@@ -16,6 +16,7 @@ import java.util.Set;
 final class QuorumElection {
   private final NodeId self;
   private final QuorumContext context;
+  private final MissingVoterWait missingVoterWait;
   private boolean started;
 
   /**
@@ -25,7 +26,8 @@ final class QuorumElection {
    */
   private int neededInEpoch = -1;
 
-  QuorumElection(QuorumContext context) {
+  QuorumElection(QuorumContext context, MissingVoterWait missingVoterWait) {
+    this.missingVoterWait = missingVoterWait;
     this.context = context;
     this.self = context.self;
   }
@@ -67,6 +69,7 @@ final class QuorumElection {
   }
 
   private void onVoterTick() {
+    runIfPreVoteIsWon();
     if (context.attempt.awaitsOwnVote()) {
       return;
     }
@@ -84,6 +87,7 @@ final class QuorumElection {
   void onPeerGone(NodeId peer) {
     context.liveness.onGone(peer);
     context.initialConnections.onPeer(peer);
+    context.contact.onProcessEnded(peer, context.voters(), context.nowMs());
     if (mayStand() && context.leader().equals(Optional.of(peer)) && context.attempt.waits()) {
       context.attempt.standNoLaterThan(context.nowMs() + takeoverDelayMs());
       if (context.attempt.isTime(context.nowMs())) {
@@ -158,8 +162,7 @@ final class QuorumElection {
     if (would) {
       context.attempt.backOff(context.epoch(), context.nowMs());
     }
-    context.send(
-        from, new QuorumMessage.VoteResponse(would ? ask.epoch() : context.epoch(), true, would));
+    context.sendVote(from, would ? ask.epoch() : context.epoch(), true, would);
   }
 
   private void onAskedToVote(NodeId from, QuorumMessage.VoteRequest ask) {
@@ -174,7 +177,7 @@ final class QuorumElection {
         || !mayVote()
         || !mayVoteFor(from)
         || !isFarEnough(ask)) {
-      context.send(from, new QuorumMessage.VoteResponse(context.epoch(), false, false));
+      context.sendVote(from, context.epoch(), false, false);
     } else {
       vote(ask.epoch(), from);
       context.vote.onRequested();
@@ -186,8 +189,7 @@ final class QuorumElection {
     context
         .vote
         .pollResponse()
-        .ifPresent(candidate ->
-            context.send(candidate, new QuorumMessage.VoteResponse(context.epoch(), false, true)));
+        .ifPresent(candidate -> context.sendVote(candidate, context.epoch(), false, true));
   }
 
   /** Persists the vote. The candidate is answered when it is durable. */
@@ -242,6 +244,7 @@ final class QuorumElection {
     }
     if (!answer.granted()) {
       context.saw(answer.epoch());
+      missingVoterWait.onResponse(from, false, answer.assurance());
       if (context.replica.leads()
           && context.isVoter()
           && answer.epoch() > context.epoch()
@@ -260,6 +263,7 @@ final class QuorumElection {
               !answer.preVote() && answer.epoch() == context.epoch() && asked;
         };
     if (counts) {
+      missingVoterWait.onResponse(from, true, answer.assurance());
       onGranted(from);
     }
   }
@@ -283,6 +287,7 @@ final class QuorumElection {
   }
 
   void startPreVote() {
+    missingVoterWait.onPreVoteStarted();
     context.attempt.startPreVote(context.seenEpoch() + 1, context.epoch(), context.nowMs());
     requestVotes();
     onGranted(self);
@@ -293,9 +298,17 @@ final class QuorumElection {
       return;
     }
     switch (context.attempt.state()) {
-      case CandidateState.PreVote(int epoch, Set<NodeId> _) -> run(epoch);
+      case CandidateState.PreVote _ -> runIfPreVoteIsWon();
       case CandidateState.Vote _ -> win();
       case CandidateState.Idle() -> {}
+    }
+  }
+
+  private void runIfPreVoteIsWon() {
+    if (context.attempt.state() instanceof CandidateState.PreVote(int epoch, Set<NodeId> _)
+        && context.attempt.isEnoughWith(self, context.voters())
+        && !missingVoterWait.delaysCandidate()) {
+      run(epoch);
     }
   }
 

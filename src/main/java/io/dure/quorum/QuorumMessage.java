@@ -1,5 +1,7 @@
 package io.dure.quorum;
 
+import io.dure.base.Assurance;
+
 /** A message by which the voters of the metadata log elect its leader. */
 public sealed interface QuorumMessage {
   int epoch();
@@ -15,7 +17,8 @@ public sealed interface QuorumMessage {
   record VoteRequest(int epoch, boolean preVote, int joinedEpoch, long end, int cededEpoch)
       implements QuorumMessage {}
 
-  record VoteResponse(int epoch, boolean preVote, boolean granted) implements QuorumMessage {}
+  record VoteResponse(int epoch, boolean preVote, boolean granted, Assurance assurance)
+      implements QuorumMessage {}
 
   /** The leader of {@code epoch} asks a voter to stand for election at once. */
   record TimeoutNow(int epoch) implements QuorumMessage {}

@@ -18,6 +18,8 @@ import io.dure.base.Check;
  * @param signOfLifeMs how often a leader sends a heartbeat
  * @param doublings how often {@code electionTimeoutMs} and {@code checkQuorumMs} are doubled at
  *     most, if leaders are given up for their silence again and again
+ * @param uncleanRestartWaitMs how long a candidate with a bare majority waits for another voter
+ *     after an unclean stop; 0: not at all
  */
 public record QuorumSettings(
     long electionTimeoutMs,
@@ -28,9 +30,10 @@ public record QuorumSettings(
     long takeoverStepMs,
     long checkQuorumMs,
     long signOfLifeMs,
-    int doublings) {
+    int doublings,
+    long uncleanRestartWaitMs) {
   public static final QuorumSettings DEFAULT =
-      new QuorumSettings(600, 300, 50, 200, 60, 50, 1_000, 100, 3);
+      new QuorumSettings(600, 300, 50, 200, 60, 50, 1_000, 100, 3, 0);
 
   public QuorumSettings {
     Check.that(
@@ -39,6 +42,20 @@ public record QuorumSettings(
         electionTimeoutMs);
     Check.that(electionJitterMs > 0, "no jitter: voters would stand at once");
     Check.that(checkQuorumMs >= electionTimeoutMs, "a leader gives up before its voters do");
+  }
+
+  public QuorumSettings withUncleanRestartWaitMs(long waitMs) {
+    return new QuorumSettings(
+        electionTimeoutMs,
+        electionJitterMs,
+        firstElectionMs,
+        candidateTimeoutMs,
+        resendMs,
+        takeoverStepMs,
+        checkQuorumMs,
+        signOfLifeMs,
+        doublings,
+        waitMs);
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
@@ -289,7 +290,10 @@ final class ElectionsUnderFaults {
                   .apply(append.records(), append.baseOffset() + append.records().size()));
         }
         case ControllerEffect.SendFence fence -> fences.add(fence);
-        case ControllerEffect.Reply _, ControllerEffect.RegistrationRefused _ -> {}
+        case ControllerEffect.Reply _,
+            ControllerEffect.RegistrationRefused _,
+            ControllerEffect.WaitsForReplicas _,
+            ControllerEffect.WaitExpired _ -> {}
       }
     }
   }
@@ -350,7 +354,12 @@ final class ElectionsUnderFaults {
             images.get(replica.seenBatches).endOffset(),
             List.of(
                 new ControllerEvent.FenceAnswer(
-                    PARTITION, replica.epoch, replica.joined, 0, replica.log.size()))));
+                    PARTITION,
+                    replica.epoch,
+                    replica.joined,
+                    0,
+                    replica.log.size(),
+                    Assurance.INTACT))));
   }
 
   private void deliverAnswer(ControllerEvent.FencesAnswered answer) {

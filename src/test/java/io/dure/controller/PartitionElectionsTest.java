@@ -4,6 +4,7 @@ import static io.dure.controller.TestCluster.node;
 import static io.dure.controller.TestCluster.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Assurance;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -278,8 +279,8 @@ class PartitionElectionsTest {
   void whatAReplicaOfBeforeTheLossHadDeletedIsNotDeleted() {
     PartitionId id = ledByTwo();
     cluster.gone(2);
-    cluster.answerFences(1, new ControllerEvent.FenceAnswer(id, 1, 0, 7, 10));
-    cluster.answerFences(3, new ControllerEvent.FenceAnswer(id, 1, -1, 9, 9));
+    cluster.answerFences(1, new ControllerEvent.FenceAnswer(id, 1, 0, 7, 10, Assurance.INTACT));
+    cluster.answerFences(3, new ControllerEvent.FenceAnswer(id, 1, -1, 9, 9, Assurance.INTACT));
 
     assertThat(cluster.partition("t", 0).leader()).contains(node(1));
     assertThat(cluster.partition("t", 0).logStart()).isEqualTo(7);
@@ -336,7 +337,7 @@ class PartitionElectionsTest {
             cluster.controllerEpoch + 1,
             cluster.incarnation(3),
             Long.MAX_VALUE,
-            List.of(new ControllerEvent.FenceAnswer(id, 1, 0, 0, 10))));
+            List.of(new ControllerEvent.FenceAnswer(id, 1, 0, 0, 10, Assurance.INTACT))));
     assertThat(cluster.partition("t", 0).epoch()).isZero();
 
     cluster.answerFence(3, id, 1, 0, 10);
@@ -365,7 +366,7 @@ class PartitionElectionsTest {
     PartitionId id = ledByTwo();
     cluster.gone(2);
     cluster.answerFence(1, id, 1, 0, 10);
-    cluster.answerFences(3, new ControllerEvent.FenceAnswer(id, 1, 0, 7, 10));
+    cluster.answerFences(3, new ControllerEvent.FenceAnswer(id, 1, 0, 7, 10, Assurance.INTACT));
     assertThat(cluster.partition("t", 0).logStart()).isEqualTo(7);
 
     int leader = cluster.partition("t", 0).leader().orElseThrow().value();
@@ -386,7 +387,7 @@ class PartitionElectionsTest {
 
     // The replica was fenced twice for an election that the previous controller did not finish; it
     // decides alone.
-    var answer = new ControllerEvent.FenceAnswer(alone.id(), 4, 0, 0, 10);
+    var answer = new ControllerEvent.FenceAnswer(alone.id(), 4, 0, 0, 10, Assurance.INTACT);
     cluster.answerFences(leader, answer, answer);
 
     assertThat(cluster.partition("alone", 0).epoch()).isEqualTo(4);

@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.Assurance;
 import io.dure.base.NodeId;
 import io.dure.metadata.PartitionImage;
 import java.util.List;
@@ -40,7 +41,7 @@ final class SimulatedReplicas {
             fence.fences().stream()
                 .map(of ->
                     new ControllerEvent.FenceAnswer(
-                        of.partition(), of.epoch(), of.epoch() - 1, 0, 10))
+                        of.partition(), of.epoch(), of.epoch() - 1, 0, 10, Assurance.INTACT))
                 .toList()));
   }
 

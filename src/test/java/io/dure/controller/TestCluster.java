@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
@@ -28,6 +29,7 @@ final class TestCluster {
 
   final List<MetadataRecord> log = new ArrayList<>();
   final List<ControllerEffect.SendFence> fences = new ArrayList<>();
+  final List<ControllerEffect> waitReports = new ArrayList<>();
   final List<ControllerEffect.RegistrationRefused> refusals = new ArrayList<>();
   final List<Integer> batchSizes = new ArrayList<>();
   final Map<Long, CommandResult> answers = new LinkedHashMap<>();
@@ -95,6 +97,8 @@ final class TestCluster {
         case ControllerEffect.Reply reply -> answers.put(reply.id(), reply.commandResult());
         case ControllerEffect.SendFence fence -> fences.add(fence);
         case ControllerEffect.RegistrationRefused refused -> refusals.add(refused);
+        case ControllerEffect.WaitsForReplicas _, ControllerEffect.WaitExpired _ ->
+            waitReports.add(effect);
       }
     }
   }
@@ -211,7 +215,9 @@ final class TestCluster {
       answerFences(
           fence.to().value(),
           fence.fences().stream()
-              .map(of -> new ControllerEvent.FenceAnswer(of.partition(), of.epoch(), 0, 0, 10))
+              .map(of ->
+                  new ControllerEvent.FenceAnswer(
+                      of.partition(), of.epoch(), 0, 0, 10, Assurance.INTACT))
               .toArray(ControllerEvent.FenceAnswer[]::new));
     }
   }
@@ -253,7 +259,9 @@ final class TestCluster {
             controllerEpoch,
             incarnation,
             imageEnd,
-            List.of(new ControllerEvent.FenceAnswer(partition, epoch, joinedEpoch, 0, end))));
+            List.of(
+                new ControllerEvent.FenceAnswer(
+                    partition, epoch, joinedEpoch, 0, end, Assurance.INTACT))));
   }
 
   void inSync(String topic, int index, Integer... nodes) {

@@ -169,7 +169,8 @@ class TopicCommandsTest {
             10,
             1_000,
             BalanceSettings.DEFAULTS,
-            GroupKeys.Brokers.DEFAULTS);
+            GroupKeys.Brokers.DEFAULTS,
+            0);
     TestCluster bounded = TestCluster.of(1, small);
 
     assertThat(bounded.create("a", 8, 1).result().isDone()).isTrue();

@@ -2,6 +2,7 @@ package io.dure.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Assurance;
 import io.dure.base.NodeId;
 import io.dure.log.format.EpochHistory;
 import io.dure.quorum.QuorumMessage.TimeoutNow;
@@ -32,6 +33,7 @@ class LeadershipTransferTest {
           new QuorumState(3, 3, Optional.empty()),
           LOG,
           LOG.end(),
+          false,
           QuorumSettings.DEFAULT,
           ReplicaSettings.DEFAULT);
 
@@ -85,9 +87,9 @@ class LeadershipTransferTest {
   private void lead() {
     quorum.step(new QuorumEvent.Tick(0));
     quorum.step(new QuorumEvent.Tick(60));
-    received(TWO, new VoteResponse(4, true, true));
+    received(TWO, new VoteResponse(4, true, true, Assurance.INTACT));
     persisted(4, 3, SELF);
-    received(TWO, new VoteResponse(4, false, true));
+    received(TWO, new VoteResponse(4, false, true, Assurance.INTACT));
     persisted(4, 4, SELF);
     for (NodeId other : List.of(TWO, THREE)) {
       received(other, new ReplicaMessage.Began(4, 10));
@@ -142,7 +144,8 @@ class LeadershipTransferTest {
     stopping();
 
     assertThat(received(TWO, new VoteRequest(5, false, 4, 10, 4))).contains(resigned());
-    assertThat(persisted(5, 4, TWO)).contains(send(TWO, new VoteResponse(5, false, true)));
+    assertThat(persisted(5, 4, TWO))
+        .contains(send(TWO, new VoteResponse(5, false, true, Assurance.CURRENT)));
     assertThat(quorum.isTransferringLeadership()).isTrue();
     received(TWO, new ReplicaMessage.Begin(5, LOG));
     assertThat(quorum.isTransferringLeadership()).isFalse();
@@ -171,7 +174,7 @@ class LeadershipTransferTest {
     assertThat(stopping()).isEmpty();
     // A late vote request does not depose it.
     assertThat(received(TWO, new VoteRequest(5, false, 4, 10, 4)))
-        .containsExactly(send(TWO, new VoteResponse(4, false, false)));
+        .containsExactly(send(TWO, new VoteResponse(4, false, false, Assurance.CURRENT)));
   }
 
   @Test
@@ -199,7 +202,7 @@ class LeadershipTransferTest {
     follow();
 
     assertThat(received(THREE, new VoteRequest(4, false, 3, 10, 2)))
-        .containsExactly(send(THREE, new VoteResponse(3, false, false)));
+        .containsExactly(send(THREE, new VoteResponse(3, false, false, Assurance.CURRENT)));
     assertThat(received(THREE, new VoteRequest(4, false, 3, 10, 3)))
         .contains(new QuorumEffect.Persist(new QuorumState(4, 3, Optional.of(THREE))));
   }
@@ -209,8 +212,8 @@ class LeadershipTransferTest {
     follow();
 
     assertThat(received(THREE, new VoteRequest(4, false, 3, 9, 3)))
-        .containsExactly(send(THREE, new VoteResponse(3, false, false)));
+        .containsExactly(send(THREE, new VoteResponse(3, false, false, Assurance.CURRENT)));
     assertThat(received(THREE, new VoteRequest(4, false, 2, 99, 3)))
-        .containsExactly(send(THREE, new VoteResponse(3, false, false)));
+        .containsExactly(send(THREE, new VoteResponse(3, false, false, Assurance.CURRENT)));
   }
 }

@@ -2,6 +2,7 @@ package io.dure.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Assurance;
 import io.dure.base.NodeId;
 import io.dure.log.format.EpochHistory;
 import io.dure.replication.ReplicaEffect;
@@ -47,6 +48,7 @@ class QuorumTest {
         state,
         log,
         log.end(),
+        false,
         QuorumSettings.DEFAULT,
         ReplicaSettings.DEFAULT);
   }
@@ -70,7 +72,8 @@ class QuorumTest {
 
   private static List<QuorumEffect> granted(Quorum quorum, NodeId from, int epoch, boolean pre) {
     return quorum.step(
-        new QuorumEvent.Received(from, new QuorumMessage.VoteResponse(epoch, pre, true)));
+        new QuorumEvent.Received(
+            from, new QuorumMessage.VoteResponse(epoch, pre, true, Assurance.INTACT)));
   }
 
   private static List<QuorumEffect> tick(Quorum quorum, long nowMs) {
@@ -92,7 +95,13 @@ class QuorumTest {
   }
 
   private static QuorumEffect vote(NodeId to, int epoch, boolean pre, boolean granted) {
-    return new QuorumEffect.Send(to, new QuorumMessage.VoteResponse(epoch, pre, granted));
+    return vote(to, epoch, pre, granted, Assurance.INTACT);
+  }
+
+  private static QuorumEffect vote(
+      NodeId to, int epoch, boolean pre, boolean granted, Assurance assurance) {
+    return new QuorumEffect.Send(
+        to, new QuorumMessage.VoteResponse(epoch, pre, granted, assurance));
   }
 
   private static QuorumEffect told(int epoch) {
@@ -132,7 +141,8 @@ class QuorumTest {
         .contains(new QuorumEffect.Persist(state(3, 3)));
     pass(quorum, 0, 5_000);
 
-    assertThat(ask(quorum, THREE, 9, false, 3, 10)).contains(vote(THREE, 3, false, false));
+    assertThat(ask(quorum, THREE, 9, false, 3, 10))
+        .contains(vote(THREE, 3, false, false, Assurance.INCOMPLETE));
     quorum.step(new QuorumEvent.Persisted(state(3, 3)));
     assertThat(ask(quorum, THREE, 10, false, 3, 9)).contains(vote(THREE, 3, false, false));
     assertThat(ask(quorum, THREE, 11, false, 3, 10))
@@ -146,10 +156,14 @@ class QuorumTest {
     tick(quorum, 0);
 
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, EpochHistory.EMPTY));
-    quorum.step(new QuorumEvent.Received(TWO, new QuorumMessage.VoteResponse(3, true, false)));
+    quorum.step(
+        new QuorumEvent.Received(
+            TWO, new QuorumMessage.VoteResponse(3, true, false, Assurance.INTACT)));
     assertThat(quorum.replica().state().isIncomplete()).isTrue();
 
-    quorum.step(new QuorumEvent.Received(THREE, new QuorumMessage.VoteResponse(4, true, false)));
+    quorum.step(
+        new QuorumEvent.Received(
+            THREE, new QuorumMessage.VoteResponse(4, true, false, Assurance.INTACT)));
     assertThat(quorum.replica().state()).isEqualTo(new ReplicaState(4, ReplicaState.INCOMPLETE));
 
     fromLeader(quorum, THREE, new ReplicaMessage.Begin(4, EpochHistory.EMPTY));
@@ -285,10 +299,13 @@ class QuorumTest {
     tick(quorum, 0);
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
-    assertThat(ask(quorum, THREE, 9, true, 3, 10)).containsExactly(vote(THREE, 3, true, false));
-    assertThat(ask(quorum, THREE, 9, false, 3, 10)).containsExactly(vote(THREE, 3, false, false));
+    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+        .containsExactly(vote(THREE, 3, true, false, Assurance.CURRENT));
+    assertThat(ask(quorum, THREE, 9, false, 3, 10))
+        .containsExactly(vote(THREE, 3, false, false, Assurance.CURRENT));
     pass(quorum, 0, 600);
-    assertThat(ask(quorum, THREE, 9, true, 3, 10)).containsExactly(vote(THREE, 9, true, true));
+    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+        .containsExactly(vote(THREE, 9, true, true, Assurance.CURRENT));
   }
 
   @Test
@@ -308,7 +325,8 @@ class QuorumTest {
     fromLeader(quorum, TWO, new ReplicaMessage.Begin(3, LOG));
 
     assertThat(quorum.step(new QuorumEvent.PeerGone(TWO))).isEmpty();
-    assertThat(ask(quorum, SELF, 4, true, 3, 10)).containsExactly(vote(SELF, 4, true, true));
+    assertThat(ask(quorum, SELF, 4, true, 3, 10))
+        .containsExactly(vote(SELF, 4, true, true, Assurance.CURRENT));
     assertThat(tick(quorum, 60)).isEmpty();
   }
 
@@ -362,9 +380,11 @@ class QuorumTest {
 
     assertThat(quorum.patience()).isEqualTo(2);
     assertThat(pass(quorum, 400, 1_580)).isEmpty();
-    assertThat(ask(quorum, THREE, 9, true, 3, 10)).containsExactly(vote(THREE, 3, true, false));
+    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+        .containsExactly(vote(THREE, 3, true, false, Assurance.CURRENT));
     tick(quorum, 1_600);
-    assertThat(ask(quorum, THREE, 9, true, 3, 10)).containsExactly(vote(THREE, 9, true, true));
+    assertThat(ask(quorum, THREE, 9, true, 3, 10))
+        .containsExactly(vote(THREE, 9, true, true, Assurance.CURRENT));
   }
 
   @Test
@@ -492,7 +512,8 @@ class QuorumTest {
     Quorum leader = leading();
     assertThat(
             leader.step(
-                new QuorumEvent.Received(THREE, new QuorumMessage.VoteResponse(6, false, false))))
+                new QuorumEvent.Received(
+                    THREE, new QuorumMessage.VoteResponse(6, false, false, Assurance.INTACT))))
         .contains(new QuorumEffect.Send(TWO, question(7, true, 3, 10)));
     assertThat(granted(leader, TWO, 7, true))
         .contains(of(new ReplicaEffect.Resigned(4)), new QuorumEffect.Persist(state(7, 4, SELF)));

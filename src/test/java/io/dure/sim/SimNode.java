@@ -33,7 +33,11 @@ import java.util.function.UnaryOperator;
  * simulated event loops, disk and clock. Messages to peers go through the production codec.
  */
 public final class SimNode {
-  /** Changes the default settings that a process starts with. */
+  /**
+   * Changes the default settings that a process starts with. These are the production defaults,
+   * except that elections do not wait after an unclean stop: the wait would hide a fault that a
+   * replica must detect by itself.
+   */
   public interface Tuning extends UnaryOperator<NodeSettings> {}
 
   /** The timeouts of a node's cores. */
@@ -45,7 +49,7 @@ public final class SimNode {
     /** Timeouts with which elections come several times as often. */
     public static final Pace IMPATIENT =
         new Pace(
-            new QuorumSettings(150, 80, 20, 60, 20, 15, 200, 30, 0),
+            new QuorumSettings(150, 80, 20, 60, 20, 15, 200, 30, 0, 0),
             new ReplicaSettings(4, 40, 300, 200, 500, 30),
             new ControllerSettings(
                 200,
@@ -62,7 +66,8 @@ public final class SimNode {
                 200_000,
                 1_000,
                 BalanceSettings.of(400, 2, 50),
-                GroupKeys.Brokers.DEFAULTS));
+                GroupKeys.Brokers.DEFAULTS,
+                0));
   }
 
   private final NodeId id;
@@ -117,10 +122,11 @@ public final class SimNode {
     NodeSettings settings =
         tuning.apply(
             NodeSettings.of(
-                id,
-                new UUID(rng.nextLong(), rng.nextLong()),
-                new Endpoint("node" + id.value(), 9092),
-                voters));
+                    id,
+                    new UUID(rng.nextLong(), rng.nextLong()),
+                    new Endpoint("node" + id.value(), 9092),
+                    voters)
+                .withUncleanRestartWaitMs(0));
     Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
     FatalHandler stop = (reason, _) -> die(reason);
     node =

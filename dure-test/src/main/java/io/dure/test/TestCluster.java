@@ -84,6 +84,8 @@ public final class TestCluster implements AutoCloseable {
       settings.put("group.initial.rebalance.delay.ms", "0");
       // A new leader puts its first check up to one interval ahead, also right after passTime.
       settings.put("log.retention.check.interval.ms", "1000");
+      // A test that restarts a killed broker should not wait for those that it leaves down.
+      settings.put("unclean.restart.wait.ms", "0");
     }
 
     /** A topic that is there when the cluster is started. */

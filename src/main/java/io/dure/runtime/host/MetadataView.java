@@ -2,8 +2,10 @@ package io.dure.runtime.host;
 
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What this node knows of the committed metadata. Callable from any thread. Each method returns the
@@ -27,4 +29,16 @@ public interface MetadataView {
    * second.
    */
   boolean isMinority();
+
+  /**
+   * Since when the cluster cannot have gone on without this process; empty while it may have. See
+   * {@link io.dure.quorum.Quorum#inContactSinceMs}.
+   */
+  OptionalLong inContactSinceMs();
+
+  /**
+   * Whether the previous process of this node stopped uncleanly and may have had a replica of the
+   * partition. The data directory cannot answer this, as it may be older than the replica.
+   */
+  boolean wasAssignedAtUncleanStop(PartitionId partition);
 }

@@ -31,7 +31,12 @@ public final class ControllerEventMapper {
         fenced.partitions().stream()
             .map(each ->
                 new ControllerEvent.FenceAnswer(
-                    each.partition(), each.epoch(), each.joinedEpoch(), each.start(), each.end()))
+                    each.partition(),
+                    each.epoch(),
+                    each.joinedEpoch(),
+                    each.start(),
+                    each.end(),
+                    each.assurance()))
             .toList());
   }
 

@@ -178,6 +178,11 @@ public final class ControllerHost {
       case ControllerEffect.Append e -> append(e);
       case ControllerEffect.Reply e -> reply(e);
       case ControllerEffect.SendFence e -> context.sender().send(e.to(), fence(e));
+      case ControllerEffect.WaitsForReplicas e ->
+          ElectionWaitLog.waiting(
+              ElectionWaitLog.leadersOf(e.partitions()), e.missing(), e.remainingMs());
+      case ControllerEffect.WaitExpired e ->
+          ElectionWaitLog.expired(ElectionWaitLog.leadersOf(e.partitions()), e.missing());
       case ControllerEffect.RegistrationRefused e -> refuse(e.node(), e.process(), e.reason());
     }
   }

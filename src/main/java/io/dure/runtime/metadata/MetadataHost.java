@@ -129,6 +129,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
         new MetadataScrubber(
             context, groupCommitLog, () -> image().endOffset(), snapshotter::replaceLogBefore);
     QuorumState restored = restored(context.states().quorum(), log);
+    long waitMs = context.settings().uncleanRestartWaitMs();
     this.quorum =
         new Quorum(
             context.settings().self(),
@@ -137,9 +138,11 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
             restored,
             log.history(),
             log.flushedEnd(),
-            quorumSettings,
+            !context.states().stoppedCleanly(),
+            quorumSettings.withUncleanRestartWaitMs(waitMs),
             replicaSettings);
-    this.controller = new ControllerHost(context, this, controllerSettings);
+    this.controller =
+        new ControllerHost(context, this, controllerSettings.withUncleanRestartWaitMs(waitMs));
     this.processes = new BrokerProcesses(context, controller, this::image);
     this.effects = new QuorumEffects(this, context, rng, groupCommitLog, durableEnd, snapshotter);
     this.status = statusNow();
@@ -301,7 +304,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
       publishVoters();
       controller.submit(new ControllerEvent.Tick(nowMs));
     }
-    published.onTick(nowMs);
+    published.onTick(nowMs, quorum.inContactSinceMs());
     status = statusNow();
     scrub.onTick(nowMs);
     context.loop().schedule(TICK_MS, this::tick);

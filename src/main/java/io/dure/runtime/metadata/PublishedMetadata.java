@@ -2,11 +2,17 @@ package io.dure.runtime.metadata;
 
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The newest committed image, and the leader of the metadata log as far as this node knows. Written
@@ -26,6 +32,10 @@ final class PublishedMetadata implements MetadataView {
   private volatile int leaderEpoch = -1;
   private volatile Optional<Incarnation> incarnation = Optional.empty();
   private volatile boolean minority;
+  private volatile OptionalLong inContactSinceMs = OptionalLong.empty();
+
+  /** After an unclean stop, this node's partitions when this process was registered. */
+  private volatile Optional<Set<PartitionId>> assignedAtRegistration = Optional.empty();
 
   PublishedMetadata(LoopContext context, ClusterImage image) {
     this.context = context;
@@ -57,6 +67,17 @@ final class PublishedMetadata implements MetadataView {
     return minority;
   }
 
+  @Override
+  public OptionalLong inContactSinceMs() {
+    return inContactSinceMs;
+  }
+
+  @Override
+  public boolean wasAssignedAtUncleanStop(PartitionId partition) {
+    return !context.states().stoppedCleanly()
+        && assignedAtRegistration.map(assigned -> assigned.contains(partition)).orElse(true);
+  }
+
   void start() {
     leaderSeenMs = context.clock().nowMs();
   }
@@ -72,7 +93,22 @@ final class PublishedMetadata implements MetadataView {
             .map(BrokerImage::incarnation);
     if (incarnation.isPresent() && !incarnation.equals(before)) {
       context.states().registered(incarnation.get(), context.loop());
+      if (assignedAtRegistration.isEmpty() && !context.states().stoppedCleanly()) {
+        assignedAtRegistration = Optional.of(assignedIn(newer));
+      }
     }
+  }
+
+  private Set<PartitionId> assignedIn(ClusterImage newer) {
+    Set<PartitionId> assigned = new HashSet<>();
+    for (TopicImage topic : newer.topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        if (partition.hasMember(context.settings().self())) {
+          assigned.add(partition.id());
+        }
+      }
+    }
+    return Set.copyOf(assigned);
   }
 
   void onLeader(int epoch, Optional<NodeId> newLeader) {
@@ -80,7 +116,8 @@ final class PublishedMetadata implements MetadataView {
     leader = newLeader;
   }
 
-  void onTick(long nowMs) {
+  void onTick(long nowMs, OptionalLong contactSinceMs) {
+    inContactSinceMs = contactSinceMs;
     if (leader.isPresent() && context.peerLiveness().reachable(leader.get())) {
       leaderSeenMs = nowMs;
     }

@@ -5,6 +5,7 @@ import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
+import io.dure.controller.ControllerEvent;
 import io.dure.log.format.BatchSpan;
 import io.dure.quorum.Quorum;
 import io.dure.quorum.QuorumEffect;
@@ -17,6 +18,7 @@ import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -71,6 +73,10 @@ final class QuorumEffects {
       case QuorumEffect.Persist e -> persist(e.state());
       case QuorumEffect.OfReplica e -> run(e.effect());
       case QuorumEffect.PeerHeard e -> host.processes().onPeerHeard(e.node());
+      case QuorumEffect.WaitsForVoters e ->
+          ElectionWaitLog.waiting(ElectionWaitLog.CONTROLLER, e.missing(), e.remainingMs());
+      case QuorumEffect.WaitExpired e ->
+          ElectionWaitLog.expired(ElectionWaitLog.CONTROLLER, e.missing());
       case QuorumEffect.LeaderIs e -> host.onLeader(e.epoch(), e.leader());
     }
   }
@@ -169,6 +175,11 @@ final class QuorumEffects {
         groupCommitLog.log().endOffset());
     controller.activate(
         epoch, host.published().image(), quorum.voters(), new UUID(rng.nextLong(), rng.nextLong()));
+    quorum
+        .awaitedVoters()
+        .ifPresent(awaited ->
+            controller.submit(
+                new ControllerEvent.QuorumWaited(Set.copyOf(awaited.voters()), awaited.sinceMs())));
     host.processes().reportGone(quorum.patience());
   }
 }

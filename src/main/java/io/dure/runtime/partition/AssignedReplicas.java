@@ -398,7 +398,11 @@ final class AssignedReplicas {
   /** Closes all replicas, then runs {@code then}. Their files stay. */
   void close(Runnable then) {
     closed = true;
-    if (incarnation.isEmpty() || !openQueue.isEmpty() || failed.count() > 0) {
+    // A clean stop must not make a replica look verified that no leader has matched.
+    boolean unverified =
+        hosts.values().stream()
+            .anyMatch(host -> host.assurance().isUnverified(host.id(), loopReplicas.metadata()));
+    if (incarnation.isEmpty() || !openQueue.isEmpty() || failed.count() > 0 || unverified) {
       context.states().onLogsLeftUnopened();
     }
     var open = List.copyOf(hosts.values());

@@ -1,5 +1,6 @@
 package io.dure.runtime.partition;
 
+import io.dure.base.Assurance;
 import io.dure.base.PartitionId;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
@@ -112,8 +113,16 @@ final class ReplicaEffects {
   }
 
   private PeerMessage.FencedAt answer(ReplicaEffect.AnswerFence fenced) {
+    Assurance assurance =
+        host.assurance()
+            .onFenceResponse(id, host.replica(), loopReplicas.metadata(), context.clock().nowMs());
     return new PeerMessage.FencedAt(
-        id, fenced.epoch(), fenced.joinedEpoch(), groupCommitLog.log().startOffset(), fenced.end());
+        id,
+        fenced.epoch(),
+        fenced.joinedEpoch(),
+        groupCommitLog.log().startOffset(),
+        fenced.end(),
+        assurance);
   }
 
   private void onCommitted(long highWatermark) {

@@ -49,6 +49,7 @@ public final class ReplicaHost {
   private final LeaderStateReporter leaderState;
   private final LogStartOffset start;
   private final ReplicaActivity activity;
+  private final ReplicaAssurance assurance = new ReplicaAssurance();
   private final PartitionLoad load = new PartitionLoad();
 
   /** Absent while the replica is idle. */
@@ -194,6 +195,10 @@ public final class ReplicaHost {
   /** Whether the replica is busy or idle. */
   ReplicaActivity activity() {
     return activity;
+  }
+
+  ReplicaAssurance assurance() {
+    return assurance;
   }
 
   PartitionLoad load() {
@@ -465,6 +470,7 @@ public final class ReplicaHost {
       for (ReplicaEffect effect : replica.step(next)) {
         work().effects().run(effect);
       }
+      assurance.onStep(replica, context.clock());
       if (replica.leader().isPresent()) {
         clients().endLeaderChange();
       }

@@ -1,5 +1,6 @@
 package io.dure.runtime.peer;
 
+import io.dure.base.Assurance;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
@@ -14,7 +15,7 @@ import java.util.Set;
 /**
  * Encodes and decodes {@link PeerMessage}s: one after the other, each a type byte and its fields,
  * all numbers big-endian. Stateless. A change of the format needs a new protocol version in the
- * hello between peers.
+ * hello between peers, or a new message type that {@link PeerDialect} keeps from earlier releases.
  */
 public final class PeerCodec {
   private static final int FOLLOW = 1;
@@ -43,6 +44,17 @@ public final class PeerCodec {
   private static final int CANNOT_LEAD = 25;
   private static final int LOADS = 26;
   private static final int TAKE_OVER = 27;
+  private static final int ASSURED_VOTE = 28;
+  private static final int ASSURED_FENCED = 29;
+
+  /** The index of an assurance in this list is its code on the wire. */
+  private static final List<Assurance> ASSURANCES =
+      List.of(
+          Assurance.UNREPORTED,
+          Assurance.INCOMPLETE,
+          Assurance.UNVERIFIED,
+          Assurance.INTACT,
+          Assurance.CURRENT);
 
   private PeerCodec() {}
 
@@ -74,7 +86,7 @@ public final class PeerCodec {
       case PeerMessage.LogStart _ -> 48;
       case PeerMessage.Snapshot snapshot -> 64 + snapshot.bytes().remaining();
       case PeerMessage.Fence fence -> 16 + 24 * fence.partitions().size();
-      case PeerMessage.Fenced fenced -> 32 + 36 * fenced.partitions().size();
+      case PeerMessage.Fenced fenced -> 32 + 45 * fenced.partitions().size();
       case PeerMessage.Register _ -> 1024;
       case PeerMessage.InSync inSync -> 64 + 4 * inSync.replicas().size();
       case PeerMessage.Loads loads -> 16 + 36 * loads.partitions().size();
@@ -128,7 +140,9 @@ public final class PeerCodec {
         }
       }
       case PeerMessage.Fenced m -> {
-        out.int8(FENCED);
+        boolean assured =
+            m.partitions().stream().anyMatch(each -> each.assurance() != Assurance.UNREPORTED);
+        out.int8(assured ? ASSURED_FENCED : FENCED);
         out.int32(m.controllerEpoch());
         out.int64(m.incarnation().value());
         out.int64(m.imageEnd());
@@ -139,6 +153,9 @@ public final class PeerCodec {
           out.int32(each.joinedEpoch());
           out.int64(each.start());
           out.int64(each.end());
+          if (assured) {
+            out.int8(ASSURANCES.indexOf(each.assurance()));
+          }
         }
       }
       case PeerMessage.Register m -> {
@@ -269,10 +286,14 @@ public final class PeerCodec {
         out.int32(m.cededEpoch());
       }
       case QuorumMessage.VoteResponse m -> {
-        out.int8(VOTE);
+        boolean assured = m.assurance() != Assurance.UNREPORTED;
+        out.int8(assured ? ASSURED_VOTE : VOTE);
         out.int32(m.epoch());
         out.flag(m.preVote());
         out.flag(m.granted());
+        if (assured) {
+          out.int8(ASSURANCES.indexOf(m.assurance()));
+        }
       }
       case QuorumMessage.TimeoutNow m -> {
         out.int8(TAKE_OVER);
@@ -290,12 +311,14 @@ public final class PeerCodec {
           new PeerMessage.Quorum(
               new QuorumMessage.VoteRequest(
                   in.int32(), in.flag(), in.int32(), in.int64(), in.int32()));
-      case VOTE ->
-          new PeerMessage.Quorum(new QuorumMessage.VoteResponse(in.int32(), in.flag(), in.flag()));
+      case VOTE, ASSURED_VOTE ->
+          new PeerMessage.Quorum(
+              new QuorumMessage.VoteResponse(
+                  in.int32(), in.flag(), in.flag(), readAssurance(type == ASSURED_VOTE, in)));
       case TAKE_OVER -> new PeerMessage.Quorum(new QuorumMessage.TimeoutNow(in.int32()));
       case SNAPSHOT -> readSnapshot(in);
       case FENCE -> readFence(in);
-      case FENCED -> readFenced(in);
+      case FENCED, ASSURED_FENCED -> readFenced(type == ASSURED_FENCED, in);
       case REGISTER ->
           new PeerMessage.Register(
               in.node(),
@@ -367,7 +390,8 @@ public final class PeerCodec {
     return new PeerMessage.Fence(epoch, partitions);
   }
 
-  private static PeerMessage.Fenced readFenced(PeerReader in) throws MalformedFrame {
+  private static PeerMessage.Fenced readFenced(boolean assured, PeerReader in)
+      throws MalformedFrame {
     int epoch = in.int32();
     Incarnation incarnation = new Incarnation(in.int64());
     long imageEnd = in.int64();
@@ -375,9 +399,24 @@ public final class PeerCodec {
     var partitions = new ArrayList<PeerMessage.FencedAt>(count);
     for (int i = 0; i < count; i++) {
       partitions.add(
-          new PeerMessage.FencedAt(in.partition(), in.int32(), in.int32(), in.int64(), in.int64()));
+          new PeerMessage.FencedAt(
+              in.partition(),
+              in.int32(),
+              in.int32(),
+              in.int64(),
+              in.int64(),
+              readAssurance(assured, in)));
     }
     return new PeerMessage.Fenced(epoch, incarnation, imageEnd, partitions);
+  }
+
+  private static Assurance readAssurance(boolean present, PeerReader in) throws MalformedFrame {
+    if (!present) {
+      return Assurance.UNREPORTED;
+    }
+    int code = in.int8();
+    in.demand(code >= 0 && code < ASSURANCES.size(), "assurance", code);
+    return ASSURANCES.get(code);
   }
 
   private static PeerMessage.Loads readLoads(PeerReader in) throws MalformedFrame {

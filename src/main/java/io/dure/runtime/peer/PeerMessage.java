@@ -1,5 +1,6 @@
 package io.dure.runtime.peer;
 
+import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
@@ -74,11 +75,18 @@ public sealed interface PeerMessage {
    *     answer; the other fields mean nothing then. An older controller takes this for an outdated
    *     answer
    */
-  record FencedAt(PartitionId partition, int epoch, int joinedEpoch, long start, long end) {
+  record FencedAt(
+      PartitionId partition,
+      int epoch,
+      int joinedEpoch,
+      long start,
+      long end,
+      Assurance assurance) {
     public static final int DISK_FAILED = ControllerEvent.FenceAnswer.DISK_FAILED;
 
     public static FencedAt diskFailed(PartitionId partition) {
-      return new FencedAt(partition, DISK_FAILED, ReplicaState.INCOMPLETE, 0, 0);
+      return new FencedAt(
+          partition, DISK_FAILED, ReplicaState.INCOMPLETE, 0, 0, Assurance.INCOMPLETE);
     }
   }
 

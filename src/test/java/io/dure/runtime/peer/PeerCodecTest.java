@@ -3,6 +3,7 @@ package io.dure.runtime.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
@@ -11,6 +12,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
+import io.dure.metadata.Feature;
 import io.dure.quorum.QuorumMessage;
 import io.dure.replication.ReplicaMessage;
 import java.nio.ByteBuffer;
@@ -70,6 +72,23 @@ class PeerCodecTest {
     }
   }
 
+  @Test
+  void earlierReleaseReceivesOnlyMessageTypesThatItKnows() throws MalformedFrame {
+    PeerDialect earlier = PeerDialect.of(List.of(Feature.DURABILITY_VERSION.range()));
+    for (int round = 0; round < 50; round++) {
+      for (int kind = 0; kind < KINDS; kind++) {
+        List<PeerMessage> translated = earlier.translate(List.of(message(kind)));
+        assertThat((int) bytes(translated).get(0)).isBetween(1, 27);
+        assertThat(PeerCodec.decode(bytes(translated))).isEqualTo(translated);
+      }
+    }
+    assertThat(PeerDialect.of(Feature.supported())).isEqualTo(PeerDialect.LATEST);
+  }
+
+  private Assurance assurance() {
+    return Assurance.values()[random.nextInt(Assurance.values().length)];
+  }
+
   private static void assertThatMalformed(ByteBuffer frame) {
     assertThatCode(() -> PeerCodec.decode(frame)).isInstanceOf(MalformedFrame.class);
   }
@@ -115,7 +134,8 @@ class PeerCodecTest {
                   epoch(), random.nextBoolean(), epoch(), offset(), epoch()));
       case 8 ->
           new PeerMessage.Quorum(
-              new QuorumMessage.VoteResponse(epoch(), random.nextBoolean(), random.nextBoolean()));
+              new QuorumMessage.VoteResponse(
+                  epoch(), random.nextBoolean(), random.nextBoolean(), assurance()));
       case 9 -> {
         ByteBuffer piece = blob(5_000);
         int position = random.nextInt(1_000);
@@ -130,7 +150,8 @@ class PeerCodecTest {
               new Incarnation(offset()),
               offset(),
               list(() ->
-                  new PeerMessage.FencedAt(partition(), epoch(), epoch(), offset(), offset())));
+                  new PeerMessage.FencedAt(
+                      partition(), epoch(), epoch(), offset(), offset(), assurance())));
       case 12 ->
           new PeerMessage.Register(
               node(),

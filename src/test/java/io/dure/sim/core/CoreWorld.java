@@ -103,7 +103,7 @@ final class CoreWorld {
   /** Some of the runs use short election timeouts. */
   QuorumSettings quorumSettings() {
     return faults.electionMs() < 100
-        ? new QuorumSettings(60, 60, 20, 50, 20, 20, 80, 20, 0)
+        ? new QuorumSettings(60, 60, 20, 50, 20, 20, 80, 20, 0, 0)
         : QuorumSettings.DEFAULT;
   }
 

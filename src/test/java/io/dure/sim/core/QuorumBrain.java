@@ -43,7 +43,8 @@ final class QuorumBrain implements Brain {
             (QuorumState) state,
             node.log().history(),
             shapeKnownDurable ? node.log().end() : -1,
-            settings,
+            !state.equals(QuorumState.INITIAL),
+            settings.withUncleanRestartWaitMs(settings.electionTimeoutMs()),
             replicaSettings);
     quorum.step(new QuorumEvent.BrokersChanged(Set.copyOf(brokers)));
   }
@@ -200,7 +201,9 @@ final class QuorumBrain implements Brain {
         case QuorumEffect.OfReplica e -> inner.add(e.effect());
         case QuorumEffect.LeaderIs e ->
             node.world().trace().say(node.id().toString(), () -> "   " + e);
-        case QuorumEffect.PeerHeard _ -> {}
+        case QuorumEffect.PeerHeard _,
+            QuorumEffect.WaitsForVoters _,
+            QuorumEffect.WaitExpired _ -> {}
       }
     }
     node.run(inner);

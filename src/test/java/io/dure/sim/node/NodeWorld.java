@@ -421,6 +421,7 @@ final class NodeWorld {
                       .withFounding(founding())
                       .withOpenedAtOnce(1)
                       .withRestMs(2_000)
+                      .withUncleanRestartWaitMs(400)
                       .withJournal(JOURNAL)
                       .withStarted("log.segment.bytes", operators.segmentBytes())
                       .withDiskReserveBytes(FullDisks.RESERVE_BYTES)
