@@ -60,6 +60,10 @@ class RecordedEpochsTest {
     replaceEpochFile(durable);
   }
 
+  private void assertEpochFileIsDurable() {
+    assertThat(disk.durableFile(EPOCHS)).contains(ByteBuffer.wrap(disk.contents(EPOCHS)));
+  }
+
   private static byte[] bytesOf(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.duplicate().get(bytes);
@@ -151,8 +155,10 @@ class RecordedEpochsTest {
   void flushOfNewEpochIncludesEpochFile() {
     appendAndFlush(2);
     appendAndFlush(3);
+    assertEpochFileIsDurable();
     append(4);
     log.flushRecords();
+    assertEpochFileIsDurable();
     cutPowerAfterSegment();
 
     reopen();
@@ -167,6 +173,7 @@ class RecordedEpochsTest {
     disk.crashProcess();
     reopen();
     LogFixture.flush(log);
+    assertEpochFileIsDurable();
     cutPowerAfterSegment();
 
     reopen();
