@@ -14,6 +14,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.metadata.ConfigResource;
 import io.dure.runtime.partition.Partitions.AppendOutcome;
 import io.dure.runtime.partition.Partitions.Isolation;
 import io.dure.runtime.partition.Partitions.ReadOutcome;
@@ -147,6 +148,23 @@ final class CompactedCluster {
     var result = new Pending<Optional<CommandResult>>();
     client.controller().command(command, Runnable::run, result);
     client.until(result);
+  }
+
+  void setTopicConfig(String key, String value) {
+    set(new Command.ConfigTarget.Topic(topic), key, value);
+  }
+
+  /** Throttles learners; 0 pauses them. */
+  void setCopyRate(int bytesPerSecond) {
+    var brokers = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
+    set(brokers, "replica.copy.bytes.per.second", Integer.toString(bytesPerSecond));
+  }
+
+  private void set(Command.ConfigTarget target, String key, String value) {
+    var change = new Command.ConfigChange(key, Command.Change.SET, value);
+    command(
+        new Command.AlterConfigs(
+            List.of(new Command.Alteration(target, false, List.of(change))), false));
   }
 
   void reassign(NodeId... replicas) {

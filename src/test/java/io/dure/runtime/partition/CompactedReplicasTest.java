@@ -7,6 +7,9 @@ import static io.dure.runtime.partition.CompactedCluster.TWO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.log.segment.LogSlice;
+import io.dure.replication.ReplicaMessage;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +109,7 @@ class CompactedReplicasTest {
   void leaderThatCopiedPurgedLogRejectsOutdatedFollower() {
     CompactedCluster cluster = withUndecidedRecords("t");
     DiskCopy backup = purgeAfterBackup(cluster);
+    cluster.setTopicConfig("min.compaction.lag.ms", "3600000"); // node 4 purges nothing itself
     cluster.reassign(FOUR, ONE, TWO);
     cluster.assertServesCommittedValues(FOUR);
 
@@ -127,5 +131,128 @@ class CompactedReplicasTest {
     cluster.nodes.start(ONE);
 
     cluster.assertServesCommittedValues(ONE);
+  }
+
+  @Test
+  void outdatedReplicaIsIncompleteUntilItHasCopiedTheLogAgain() {
+    CompactedCluster cluster = withUndecidedRecords("t");
+    cluster.nodes.kill(ONE);
+    cluster.reassign(TWO, THREE, FOUR);
+    cluster.nodes.runForMs(3_000);
+    abortAndDelete(cluster);
+    cluster.reassign(ONE, TWO, THREE);
+    cluster.nodes.start(ONE);
+    cluster.nodes.lose(message ->
+        message instanceof PeerMessage.Replication(var id, ReplicaMessage.Append _)
+            && id.equals(cluster.partition));
+
+    cluster.nodes.runUntil(
+        "the log is discarded",
+        10_000,
+        () -> cluster.findHost(ONE).filter(host -> host.log().generation() > 0).isPresent());
+    cluster.nodes.powerOff(ONE);
+
+    cluster.nodes.start(ONE);
+    cluster.nodes.lose(message ->
+        message instanceof PeerMessage.Replication(var id, ReplicaMessage.Append _)
+            && id.equals(cluster.partition));
+    cluster.nodes.runForMs(3_000);
+    assertThat(cluster.host(ONE).incomplete()).isPresent();
+    cluster.nodes.lose(_ -> false);
+    cluster.assertServesCommittedValues(ONE);
+    assertThat(cluster.host(ONE).incomplete()).isEmpty();
+  }
+
+  /** Returns a cluster in which node 4 has copied only the beginning of a purged log. */
+  private static CompactedCluster withLearnerInMidCopy() {
+    CompactedCluster cluster = withUndecidedRecords("t");
+    cluster.end(false);
+    for (int i = 0; i < 40; i++) {
+      cluster.put("large " + i, "x".repeat(10_000));
+    }
+    cluster.commitTransactionsFor(LONG_SECONDS);
+    cluster.setCopyRate(20_000);
+    cluster.reassign(ONE, TWO, THREE, FOUR);
+    cluster.nodes.runUntil(
+        "the copy has begun",
+        10_000,
+        () -> cluster.findHost(FOUR).filter(host -> host.log().endOffset() > 2).isPresent());
+    assertThat(cluster.log(FOUR).endOffset())
+        .isLessThan(cluster.log(FOUR).purgeGuard().purgedEnd());
+    return cluster;
+  }
+
+  @Test
+  void pausedAndReconnectedLearnerContinuesItsCopy() {
+    CompactedCluster cluster = withLearnerInMidCopy();
+    cluster.setCopyRate(0);
+    cluster.delete("deleted");
+    cluster.commitTransactionsFor(LONG_SECONDS);
+    cluster.setCopyRate(20_000);
+
+    for (int i = 0; i < 5; i++) {
+      cluster.commitTransactionsFor(4);
+      cluster.nodes.mendAll(); // every connection is a new one
+    }
+
+    cluster.assertServesCommittedValues(FOUR);
+    assertThat(cluster.log(FOUR).generation()).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void learnerFinishesItsCopyAfterRestart(boolean ofLeader) {
+    CompactedCluster cluster = withLearnerInMidCopy();
+    NodeId restarted = ofLeader ? cluster.leader() : FOUR;
+    cluster.delete("deleted");
+    cluster.nodes.powerOff(restarted);
+    cluster.nodes.runForMs(2_000);
+    cluster.nodes.start(restarted);
+
+    cluster.commitTransactionsFor(3 * LONG_SECONDS);
+
+    cluster.assertServesCommittedValues(FOUR);
+    assertThat(cluster.log(FOUR).generation()).isLessThanOrEqualTo(2);
+  }
+
+  @Test
+  void repairFromLessCompactedReplicaDoesNotRestoreAbortedRecords() {
+    var cluster = new CompactedCluster("t");
+    cluster.put("large", "x".repeat(50_000));
+    cluster.nodes.runForMs(3_000);
+    cluster.begin("aborted", "value");
+    cluster.nodes.runForMs(3_000);
+    cluster.nodes.kill(ONE);
+    cluster.end(false);
+    cluster.commitTransactionsFor(3);
+    cluster.setTopicConfig("min.cleanable.dirty.ratio", "0.9");
+    cluster.nodes.start(ONE);
+    cluster.assertServesCommittedValues(ONE);
+    assertThat(cluster.hasRecordOf(ONE, "aborted")).isTrue();
+    assertThat(cluster.hasRecordOf(TWO, "aborted")).isFalse();
+    cluster.nodes.kill(THREE);
+
+    LogSlice emptied = cluster.log(TWO).read(1, 1, cluster.log(TWO).endOffset());
+    cluster.nodes.disk(TWO).flipBit("t-0/00000000000000000000.log", emptied.position() + 30, 1);
+    cluster.nodes.runUntil(
+        "the damage is found", 60_000, () -> !cluster.log(TWO).repair().damages().isEmpty());
+    cluster.nodes.runUntil(
+        "the damage is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
+
+    cluster.nodes.start(THREE);
+    cluster.assertServesCommittedValues(TWO);
+  }
+
+  @Test
+  void purgedRangeDoesNotRepairReplicaThatStillNeedsItsTombstone() {
+    CompactedCluster cluster = withUndecidedRecords("t");
+    abortAndDelete(cluster);
+    LoopReplicas responder = cluster.nodes.node(TWO).shards().getFirst();
+    long purgedEnd = cluster.log(TWO).purgeGuard().purgedEnd();
+
+    assertThat(new CompactedRepairRequest(cluster.partition, 4, 5, 0, 0).respond(responder))
+        .isEmpty();
+    assertThat(new CompactedRepairRequest(cluster.partition, 4, 5, purgedEnd, 0).respond(responder))
+        .isPresent();
   }
 }

@@ -37,19 +37,23 @@ import java.util.TreeMap;
  *   <li>no record is missing that compaction must keep: one that was not committed, or whose
  *       transaction was open, when the compaction began, or that is younger than the minimum lag;
  *   <li>a marker stays for as long as a tombstone, so that those who lag get it;
+ *   <li>all this holds for a replica that was offline for longer than tombstones are kept, was
+ *       removed and added again, or was restored from a backup; and a replica that was only offline
+ *       keeps its log;
  *   <li>a producer that repeats a batch that may not have been answered is recognized.
  * </ul>
  */
 final class CompactionWorld {
-  private static final int STEPS = 1_000;
+  private static final int STEPS = 1_500;
   private static final long TOMBSTONE_MS = 2_000;
 
   /**
-   * Replicas and readers that have not caught up for this time do so at once, well before
-   * tombstones are removed.
+   * A reader that has not caught up for this time does so at once, well before tombstones are
+   * removed. Replicas may lag for any time.
    */
   private static final long LONGEST_LAG_MS = 1_500;
 
+  private static final int LONGEST_OFFLINE_MS = 8_000;
   private static final int PRODUCERS = 5;
   private static final int TRANSACTIONAL_FROM = 2;
 
@@ -62,6 +66,9 @@ final class CompactionWorld {
 
   /** When the marker at an offset was appended. */
   private final Map<Long, Long> markedMs = new HashMap<>();
+
+  /** How often a follower catches up at once, per 1,000 steps. The others purge only after it. */
+  private final int catchUpRate;
 
   private Copy leader;
   private int epoch = 1;
@@ -86,15 +93,19 @@ final class CompactionWorld {
       copies.add(new Copy("c" + i, rng.split(), compactionSettings));
     }
     this.leader = copies.getFirst();
+    this.catchUpRate = rng.chance(500) ? 20 : 150;
   }
 
   Figures run() {
     for (int step = 0; step < STEPS; step++) {
       nowMs += rng.below(30);
       step();
-      catchUpWhoLags();
+      if (nowMs - readerCaughtUpMs > LONGEST_LAG_MS) {
+        read(Integer.MAX_VALUE);
+      }
     }
     endTransactions();
+    copies.forEach(copy -> copy.offlineUntilMs = 0);
     copies.forEach(this::catchUp);
     highWatermark = leader.end();
     copies.forEach(this::look);
@@ -119,6 +130,7 @@ final class CompactionWorld {
                 "compactions", compactions,
                 "power cuts", powerCuts,
                 "copies started anew", fresh,
+                "logs discarded", copies.stream().mapToLong(Copy::discards).sum(),
                 "batches repeated", repeated,
                 "looks", looks)));
   }
@@ -133,8 +145,16 @@ final class CompactionWorld {
       copySome(rng.pick(copies));
     } else if (dice < 520) {
       flush(rng.pick(copies));
-    } else if (dice < 900) {
+    } else if (dice < 888 - catchUpRate) {
       compact(rng.pick(copies));
+    } else if (dice < 888) {
+      catchUp(rng.pick(copies));
+    } else if (dice < 892) {
+      goOffline(rng.pick(copies));
+    } else if (dice < 896) {
+      rng.pick(copies).backUp();
+    } else if (dice < 900) {
+      restore(rng.pick(copies));
     } else if (dice < 930) {
       read(1 + rng.below(2_000));
     } else if (dice < 960) {
@@ -180,7 +200,8 @@ final class CompactionWorld {
           rng.chance(150)
               ? Optional.empty()
               : Optional.of("v" + nextValue++ + "x".repeat(rng.below(60)));
-      items.add(new Item("k" + rng.below(20), value, nowMs));
+      // The keys in use change over time, so that a tombstone stays the last record of its key.
+      items.add(new Item("k" + (nextValue / 6 + rng.below(20)), value, nowMs));
     }
     int sequence = 0;
     if (producer >= 0) {
@@ -271,14 +292,23 @@ final class CompactionWorld {
   // ---- replication ----
 
   private void copySome(Copy copy) {
-    if (copy != leader) {
-      copy.copyFrom(leader, 1 + rng.below(3_000));
+    if (copy != leader && isOnline(copy)) {
+      copy.copyFrom(leader, epoch, 1 + rng.below(3_000));
       if (rng.chance(600)) {
         copy.knows(highWatermark);
       }
     }
-    if (copy.end() == leader.end()) {
-      copy.caughtUpMs = nowMs;
+  }
+
+  private boolean isOnline(Copy copy) {
+    return nowMs >= copy.offlineUntilMs;
+  }
+
+  private void goOffline(Copy copy) {
+    if (copy != leader && copies.stream().allMatch(this::isOnline)) {
+      boolean removed = rng.chance(500);
+      say(() -> copy.name + (removed ? " is removed" : " goes offline"));
+      copy.goOffline(nowMs + rng.below(LONGEST_OFFLINE_MS), removed);
     }
   }
 
@@ -296,22 +326,14 @@ final class CompactionWorld {
     leader.knows(highWatermark);
   }
 
-  private void catchUpWhoLags() {
-    for (Copy copy : copies) {
-      if (copy != leader && nowMs - copy.caughtUpMs > LONGEST_LAG_MS) {
-        catchUp(copy);
-      }
-    }
-    if (nowMs - readerCaughtUpMs > LONGEST_LAG_MS) {
-      read(Integer.MAX_VALUE);
-    }
-  }
-
   private void catchUp(Copy copy) {
-    while (copy.end() < leader.end()) {
-      copy.copyFrom(leader, 1 + rng.below(5_000));
+    if (!isOnline(copy)) {
+      return;
     }
-    copy.caughtUpMs = nowMs;
+    while (copy.end() < leader.end()) {
+      copy.copyFrom(leader, epoch, 1 + rng.below(5_000));
+    }
+    copy.caughtUp();
     Check.that(copy.flush(false), "a flush failed by itself");
     commit();
     copy.knows(highWatermark);
@@ -363,28 +385,47 @@ final class CompactionWorld {
     say(() -> "%s leads epoch %d from %d".formatted(leader.name, epoch, leader.end()));
     copies.stream().filter(copy -> copy != leader).forEach(copy -> copy.follow(leader));
     leader.knows(highWatermark);
-    leader.caughtUpMs = nowMs;
+    leader.offlineUntilMs = 0;
   }
 
-  /** Gives a follower an empty disk, if the other two replicas have all committed records. */
-  private void startAnew() {
-    Copy copy = rng.pick(copies);
-    boolean safe =
-        copies.stream()
+  /** Whether the replica is a follower, and the other two have all committed records. */
+  private boolean mayLoseData(Copy copy) {
+    return copy != leader
+        && copies.stream()
             .filter(other -> other != copy)
             .allMatch(other -> other.log().flushedEnd() >= highWatermark);
-    if (copy != leader && safe) {
+  }
+
+  /** Gives a follower an empty disk. It copies in steps, while leaders change and compact. */
+  private void startAnew() {
+    Copy copy = rng.pick(copies);
+    if (mayLoseData(copy)) {
       say(() -> copy.name + " starts anew");
       fresh++;
       copy.startAnew();
-      catchUp(copy);
-      look(copy);
+    }
+  }
+
+  private void restore(Copy copy) {
+    if (mayLoseData(copy)) {
+      say(() -> copy.name + " is restored from its backup");
+      copy.restore();
+      copy.follow(leader);
     }
   }
 
   private void compact(Copy copy) {
-    if (!copy.compact(nowMs, rng.chance(60))) {
-      losePower(copy);
+    long cleanedByOthers =
+        copies.stream()
+            .filter(other -> other != copy)
+            .mapToLong(other -> other.reportedCleanedEnd(nowMs))
+            .min()
+            .orElseThrow();
+    for (int turns = isOnline(copy) ? 1 + rng.below(6) : 0; turns > 0; turns--) {
+      if (!copy.compact(nowMs, cleanedByOthers, rng.chance(20))) {
+        losePower(copy);
+        break;
+      }
     }
     touchedEnd = Math.max(touchedEnd, copy.touchedEnd());
   }

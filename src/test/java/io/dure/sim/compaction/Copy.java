@@ -9,6 +9,7 @@ import io.dure.log.segment.AbortedTxn;
 import io.dure.log.segment.LogSlice;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
+import io.dure.sim.DiskCopy;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
@@ -38,8 +39,21 @@ final class Copy {
   /** The high watermark known to this replica. */
   private long committed;
 
-  /** When this replica last had all records of the leader. */
-  long caughtUpMs;
+  private Optional<DiskCopy> backup = Optional.empty();
+
+  /** Whether the other replicas may have purged without waiting for this one. */
+  private boolean mayBeOutdated;
+
+  /** How often the log was discarded since this replica or its leader last started. */
+  private int recentDiscards;
+
+  private long discards;
+
+  /** Until then this replica neither copies nor compacts, nor responds to other replicas. */
+  long offlineUntilMs;
+
+  /** Whether the others do not count it as a replica while it is offline. */
+  private boolean removed;
 
   Copy(String name, SimRng rng, CompactionSettings compactionSettings) {
     this.name = name;
@@ -72,6 +86,30 @@ final class Copy {
     return compactions;
   }
 
+  long discards() {
+    return discards;
+  }
+
+  /** The offset to which this replica lets the others purge. */
+  long reportedCleanedEnd(long nowMs) {
+    if (nowMs >= offlineUntilMs) {
+      return log.cleanedEnd();
+    }
+    return removed ? Long.MAX_VALUE : 0;
+  }
+
+  void goOffline(long untilMs, boolean isRemoved) {
+    offlineUntilMs = untilMs;
+    removed = isRemoved;
+    mayBeOutdated |= isRemoved;
+    recentDiscards = 0;
+  }
+
+  /** The replica is online and has flushed all committed records. */
+  void caughtUp() {
+    mayBeOutdated = false;
+  }
+
   void knows(long committedEnd) {
     committed = Math.max(committed, Math.min(committedEnd, end()));
     log.producers().committedTo(committed);
@@ -83,10 +121,30 @@ final class Copy {
 
   // ---- copying ----
 
-  void copyFrom(Copy leader, int maxBytes) {
-    if (end() < leader.end()) {
-      log.append(leader.log.readSpan(end(), maxBytes, leader.end()));
+  void copyFrom(Copy leader, int epoch, int maxBytes) {
+    if (end() >= leader.end()) {
+      return;
     }
+    if (log.purgeGuard().prepareCopy(epoch, leader.log.purgeGuard().purgedEnd())) {
+      log.append(leader.log.readSpan(end(), maxBytes, leader.end()));
+    } else {
+      discard(leader);
+    }
+  }
+
+  private void discard(Copy leader) {
+    if (!mayBeOutdated) {
+      throw new Violation(name + " was only behind, and has to discard its log");
+    }
+    // A compaction that the leader began before it knew of this copy may cause a second one.
+    if (++recentDiscards > 2) {
+      throw new Violation(name + " discards its log repeatedly");
+    }
+    discards++;
+    compaction.ifPresent(Compaction::abandon);
+    compaction = Optional.empty();
+    log.resetTo(0, leader.log.producersAtStart());
+    committed = 0;
   }
 
   /** Truncates the records that the leader does not have. */
@@ -96,6 +154,7 @@ final class Copy {
       throw new Violation(
           "%s cuts to %d what is committed to %d".formatted(name, common, committed));
     }
+    recentDiscards = 0;
     log.truncateTo(common);
     log.producers().committedTo(committed);
   }
@@ -151,15 +210,31 @@ final class Copy {
     log = PartitionLog.open(disk, FOLDER, settings);
     committed = 0;
     touchedEnd = 0;
+    mayBeOutdated = true;
+    recentDiscards = 0;
+  }
+
+  void backUp() {
+    backup = Optional.of(disk.copy());
+  }
+
+  /** Replaces the disk by the last backup, if there is one. */
+  void restore() {
+    backup.ifPresent(files -> {
+      disk.crash();
+      disk.restore(files);
+      crash(true);
+      mayBeOutdated = true;
+    });
   }
 
   // ---- compaction ----
 
   /** Runs one step of a compaction; false if the power was cut meanwhile. */
-  boolean compact(long wallMs, boolean fails) {
+  boolean compact(long wallMs, long cleanedByOthers, boolean fails) {
     if (compaction.isEmpty()) {
       long safeEnd = stable();
-      compaction = log.beginCompaction(committed, wallMs, mostKeys, Long.MAX_VALUE);
+      compaction = log.beginCompaction(committed, wallMs, mostKeys, cleanedByOthers);
       touchedEnd = compaction.isPresent() ? Math.max(touchedEnd, safeEnd) : touchedEnd;
     }
     return compaction.isEmpty() || doOrFail(fails, () -> goOn(compaction.get()));
