@@ -34,7 +34,15 @@ class ArchitectureTest {
   private static final Set<String> DATA = Set.of("base", "log", "wire");
   private static final Set<String> PROTOCOL =
       Set.of(
-          "security", "metadata", "replication", "quorum", "controller", "balance", "group", "txn");
+          "security",
+          "metadata",
+          "replication",
+          "durability",
+          "quorum",
+          "controller",
+          "balance",
+          "group",
+          "txn");
   private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
 
   /** For each package, those it may use. A package that is not listed may not exist. */
@@ -49,7 +57,8 @@ class ArchitectureTest {
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
           "runtime",
-          List.of("loop", "settings", "storage", "peer", "host", "metadata", "partition"),
+          List.of(
+              "loop", "settings", "storage", "durability", "peer", "host", "metadata", "partition"),
           "broker",
           List.of(
               "request",
@@ -83,6 +92,7 @@ class ArchitectureTest {
     arrows.put("security", Set.of("base"));
     arrows.put("metadata", union(DATA, Set.of("security")));
     arrows.put("replication", DATA);
+    arrows.put("durability", union(DATA, Set.of("replication")));
     arrows.put("quorum", union(DATA, Set.of("replication")));
     arrows.put("balance", Set.of("base", "metadata"));
     arrows.put("controller", union(DATA, Set.of("security", "metadata", "balance")));

@@ -8,13 +8,16 @@ import io.dure.base.PartitionId;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.controller.ControllerSettings;
+import io.dure.durability.JournalLimits;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.quorum.QuorumSettings;
 import io.dure.replication.ReplicaSettings;
-import io.dure.runtime.host.JournaledLogs;
+import io.dure.runtime.durability.DurabilityContext;
+import io.dure.runtime.durability.Journal;
+import io.dure.runtime.durability.JournaledLogs;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.ByteBudget;
@@ -35,7 +38,6 @@ import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.FolderLocks;
-import io.dure.runtime.storage.Journal;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.ReplicaStates;
 import io.dure.runtime.storage.StrayFolders;
@@ -115,8 +117,7 @@ public final class Node {
               environment.clock(),
               peerLiveness,
               states,
-              journal,
-              new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::wanted),
+              durabilityContext(loop),
               folders,
               new ByteBudget(LoopContext.TAIL_BYTES),
               replicationThrottle,
@@ -159,6 +160,17 @@ public final class Node {
             brokerRpcClient);
     this.images =
         new ImagePublisher(contexts.getFirst(), metadata.published(), shards, brokerLifecycle);
+  }
+
+  private DurabilityContext durabilityContext(Loop loop) {
+    return new DurabilityContext(
+        loop,
+        environment.disk(),
+        environment.flushes(),
+        states,
+        journal,
+        new JournalLimits(settings.journal().leastAppends(), settings.journal().entryBytes()),
+        new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::wanted));
   }
 
   /** Starts the node. */

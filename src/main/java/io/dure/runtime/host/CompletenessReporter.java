@@ -1,8 +1,8 @@
 package io.dure.runtime.host;
 
-import io.dure.log.PartitionLog;
+import io.dure.base.PartitionId;
+import io.dure.runtime.durability.OpenedLog;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,69 +13,44 @@ import org.slf4j.LoggerFactory;
 public final class CompletenessReporter {
   private static final Logger LOG = LoggerFactory.getLogger(CompletenessReporter.class);
 
-  private final PartitionLog log;
-  private final String subject;
+  private static final String LATER_LOSS =
+      "the data directory is not as it was when this broker last used it";
+
+  private final PartitionId id;
   private final String folder;
-  private final String consequence;
-  private final Supplier<Optional<String>> otherLoss;
 
-  private CompletenessReporter(
-      PartitionLog log,
-      String subject,
-      String folder,
-      String consequence,
-      Supplier<Optional<String>> otherLoss) {
-    this.log = log;
-    this.subject = subject;
-    this.folder = folder;
-    this.consequence = consequence;
-    this.otherLoss = otherLoss;
+  /** The loss that was found when the log was opened, until the replica is complete. */
+  private Optional<String> foundLoss;
+
+  /** Logs the loss, if the replica was found incomplete. */
+  public CompletenessReporter(OpenedLog opened) {
+    this.id = opened.id();
+    this.folder = opened.folder();
+    this.foundLoss = opened.loss();
+    foundLoss.ifPresent(reason ->
+        LOG.warn("{} is incomplete and cannot vote until it has caught up: {}", subject(), reason));
   }
 
-  /**
-   * @param otherLoss why the replica may lack records although its log is not damaged, if it is
-   *     known
-   */
-  public static CompletenessReporter ofPartition(
-      PartitionLog log, String folder, Supplier<Optional<String>> otherLoss) {
-    return new CompletenessReporter(
-        log, "the replica in ", folder, " and counts for nothing", otherLoss);
+  private String subject() {
+    return id.equals(PartitionId.METADATA) ? "the metadata log" : "the replica in " + folder;
   }
 
-  public static CompletenessReporter ofMetadata(PartitionLog log) {
-    return new CompletenessReporter(
-        log, "the metadata log", "", ", and this node votes for nobody", Optional::empty);
-  }
-
-  /** Why the replica may lack records. */
+  /** Why the replica may lack records, while it is incomplete. */
   public String reason() {
-    return log.lacks()
-        .or(otherLoss)
-        .orElse("this data folder is not as it was when the node last had it");
-  }
-
-  /** The replica is incomplete as it was found on the disk. */
-  public void foundIncomplete() {
-    LOG.warn(
-        "{}{} is incomplete{} until it is copied again: {}",
-        subject,
-        folder,
-        consequence,
-        reason());
+    return foundLoss.orElse(LATER_LOSS);
   }
 
   /** A message of the leader shows that this replica lacks records that it has acknowledged. */
   public void becameIncomplete() {
     LOG.warn(
-        "{}{} holds less than it has acknowledged, as its leader knows: it is incomplete{} until it"
-            + " is copied again",
-        subject,
-        folder,
-        consequence);
+        "{} is incomplete and cannot vote until it has caught up: it holds less than it has"
+            + " acknowledged to its leader",
+        subject());
   }
 
   /** The replica is durably known as complete again. */
   public void becameComplete() {
-    LOG.info("{}{} is complete again", subject, folder);
+    foundLoss = Optional.empty();
+    LOG.info("{} is complete again", subject());
   }
 }

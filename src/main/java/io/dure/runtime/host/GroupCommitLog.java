@@ -1,24 +1,21 @@
 package io.dure.runtime.host;
 
-import io.dure.base.DiskException;
+import io.dure.durability.DurabilityEvent;
 import io.dure.log.AppendInfo;
-import io.dure.log.FlushTicket;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchSpan;
-import io.dure.runtime.storage.PartitionFolders;
+import io.dure.runtime.durability.DurabilityHost;
+import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.storage.RecentRecords;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
- * A log with group commit: everything written while one flush is under way becomes durable with the
- * next one. At most one flush is under way. Accessed only from the log's event loop, except for the
- * flush itself.
+ * The log of a replica together with its {@link DurabilityHost}: every change goes through this
+ * class, so that it becomes durable. It also keeps the newest records for followers, and closes the
+ * log when no disk work is in progress. Accessed only from the log's event loop.
  */
-public final class GroupCommitLog implements JournaledLogs.Log {
+public final class GroupCommitLog {
   /** Target size of the records in one message to a follower. A larger batch is sent whole. */
   public static final int PUSH_BYTES = 1 << 20;
 
@@ -27,59 +24,28 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    */
   private static final int FRAME_SLACK_BYTES = 512;
 
-  /** Records that are acknowledged from memory are flushed after this time. */
-  private static final long LATEST_FLUSH_MS = 1_000;
-
-  /** Records whose flush may wait are flushed once they are so many bytes. */
-  private static final int MOST_UNFLUSHED_BYTES = 16 << 20;
-
   private final LoopContext context;
   private final String folder;
   private final PartitionLog log;
-  private final Consumer<FlushTicket> onFlushed;
-  private final Consumer<DiskException> onFailed;
+  private final DurabilityHost durability;
 
   /** Absent while no follower needs records from memory. */
   private Optional<RecentRecords> tail = Optional.empty();
 
-  private FlushDelay delay = FlushDelay.NONE;
-  private boolean dirty;
-
-  /** Whether what is dirty waits for the next flush, which then follows at once. */
-  private boolean urgent;
-
-  /** Since when something has been dirty without being urgent; -1: unknown. */
-  private long delayedSinceMs = -1;
-
-  private long delayedBytes;
-  private long flushedGeneration = -1;
-  private boolean flushing;
   private int working;
   private boolean compacting;
-  private boolean markDurable;
   private boolean abandoned;
 
   /** How {@link #close} leaves the files, unless it flushes them. */
   private Optional<Runnable> closing = Optional.empty();
 
-  private List<Runnable> afterFlush = List.of();
   private Optional<Runnable> whenClosed = Optional.empty();
 
-  /**
-   * @param onFailed called when a flush has failed. Records that are not known to be durable must
-   *     not count as durable afterwards. A full disk stops the node instead
-   */
-  public GroupCommitLog(
-      LoopContext context,
-      String folder,
-      PartitionLog log,
-      Consumer<FlushTicket> onFlushed,
-      Consumer<DiskException> onFailed) {
+  public GroupCommitLog(LoopContext context, OpenedLog opened, DurabilityHost.Owner owner) {
     this.context = context;
-    this.folder = folder;
-    this.log = log;
-    this.onFlushed = onFlushed;
-    this.onFailed = onFailed;
+    this.folder = opened.folder();
+    this.log = opened.log();
+    this.durability = new DurabilityHost(context.durability(), opened, owner);
     log.readTimeFrom(context.clock()::nowMs);
   }
 
@@ -87,9 +53,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
     return log;
   }
 
-  /** Sets who decides whether records may wait for a later flush. */
-  public void delayFlushes(FlushDelay wanted) {
-    delay = wanted;
+  public DurabilityHost durability() {
+    return durability;
   }
 
   /** The log's folder within the data folder. */
@@ -137,9 +102,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
 
   public void truncateTo(long end) {
     dropRecentRecords();
-    delay.beforeCut();
+    durability.on(new DurabilityEvent.Truncating(end));
     log.truncateTo(end);
-    written();
   }
 
   /**
@@ -164,9 +128,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    */
   public void resetTo(long start, ByteBuffer producers) {
     dropRecentRecords();
-    delay.beforeCut();
+    durability.on(new DurabilityEvent.Truncating(start));
     log.resetTo(start, producers);
-    written();
   }
 
   /**
@@ -197,7 +160,7 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   }
 
   public boolean isIdle() {
-    return !dirty && !flushing;
+    return durability.isIdle();
   }
 
   /** To be called after opening: flushes recovered records that are not known to be durable. */
@@ -207,97 +170,12 @@ public final class GroupCommitLog implements JournaledLogs.Log {
     }
   }
 
-  /** Runs {@code task} while no flush is under way: now, or right after the current flush. */
-  public void whenNotFlushing(Runnable task) {
-    if (flushing) {
-      afterFlush = Stream.concat(afterFlush.stream(), Stream.of(task)).toList();
-    } else {
-      task.run();
-    }
-  }
-
   private void appended(BatchSpan records) {
-    delayedBytes += records.sizeBytes();
-    if (delay.appended(records) && delayedBytes < MOST_UNFLUSHED_BYTES) {
-      if (!dirty && !log.settings().acknowledgesUnflushed()) {
-        context.journaledLogs().add(this);
-      }
-      dirty = true;
-    } else {
-      written();
-    }
-  }
-
-  /** Has everything that waits flushed with the next flush. */
-  public void flushSoon() {
-    if (dirty && !isClosing()) {
-      written();
-    }
+    durability.on(new DurabilityEvent.Appended(records));
   }
 
   private void written() {
-    dirty = true;
-    if (!urgent) {
-      urgent = true;
-      if (!flushing) {
-        context.loop().atTurnEnd(this::flush);
-      }
-    }
-  }
-
-  /** Whether every cut of the log so far is known to be durable. */
-  public boolean isShapeFlushed() {
-    return flushedGeneration == log.generation();
-  }
-
-  private void flush() {
-    if (urgent && !flushing && !isClosing()) {
-      beginFlush(() -> {});
-    }
-  }
-
-  @Override
-  public void flush(Runnable done) {
-    if (flushing) {
-      flushSoon();
-      context.loop().execute(done);
-    } else {
-      beginFlush(done);
-    }
-  }
-
-  private void beginFlush(Runnable then) {
-    context.journaledLogs().remove(this);
-    urgent = false;
-    dirty = false;
-    delayedSinceMs = -1;
-    delayedBytes = 0;
-    flushing = true;
-    FlushTicket ticket = log.beginFlush();
-    Runnable work = markDurable ? ticket::run : () -> runFirst(ticket);
-    markDurable = true;
-    var attempt = new LogFileTask(work, DiskException::isFull);
-    Runnable done =
-        () -> {
-          attempt.failure().ifPresentOrElse(this::failed, () -> flushed(ticket));
-          then.run();
-        };
-    if (folder.equals(PartitionFolders.METADATA)) {
-      context.flushes().submitFirst(attempt, context.loop(), done);
-    } else {
-      context.flushes().submit(attempt, context.loop(), done);
-    }
-  }
-
-  private void failed(DiskException why) {
-    if (whenClosed.isPresent()) {
-      flushing = false;
-      context.states().onLogFailed();
-      writeNoMore();
-      closeIfFree();
-    } else if (!abandoned) {
-      onFailed.accept(why);
-    }
+    durability.on(new DurabilityEvent.Changed());
   }
 
   /**
@@ -307,39 +185,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
   public void abandon() {
     abandoned = true;
     context.states().onLogFailed();
-    context.journaledLogs().remove(this);
+    durability.stop(() -> {});
     dropRecentRecords();
-    afterFlush = List.of();
-  }
-
-  /**
-   * The first flush. It also makes the file durable that names the folder's topic: without that
-   * file the next start would take the records for those of a deleted topic.
-   */
-  private void runFirst(FlushTicket ticket) {
-    PartitionFolders.makeMarkDurable(context.disk(), folder);
-    ticket.run();
-  }
-
-  private void flushed(FlushTicket ticket) {
-    flushing = false;
-    if (isClosing()) {
-      closeIfFree();
-      return;
-    }
-    log.flushed(ticket);
-    flushedGeneration = ticket.generation();
-    if (log.startIsPending()) {
-      dirty = true;
-      urgent = true;
-    }
-    onFlushed.accept(ticket);
-    while (!afterFlush.isEmpty()) {
-      Runnable task = afterFlush.getFirst();
-      afterFlush = List.copyOf(afterFlush.subList(1, afterFlush.size()));
-      task.run();
-    }
-    flush();
   }
 
   /**
@@ -347,20 +194,17 @@ public final class GroupCommitLog implements JournaledLogs.Log {
    * method may be called afterwards.
    */
   public void close(Runnable then) {
-    context.journaledLogs().remove(this);
     dropRecentRecords();
     if (abandoned) {
       then.run();
       return;
     }
     whenClosed = Optional.of(then);
+    durability.stop(this::closeIfFree);
     closeIfFree();
   }
 
-  /**
-   * Lets {@link #close} leave the files as they are. The log is to be deleted, or a flush has
-   * failed. In the latter case another flush could succeed without having written the same data.
-   */
+  /** Lets {@link #close} leave the files as they are, because the log is to be deleted. */
   public void writeNoMore() {
     closing = Optional.of(log::closeAsItIs);
   }
@@ -372,11 +216,14 @@ public final class GroupCommitLog implements JournaledLogs.Log {
 
   private void closeWhole() {
     log.close();
-    delay.closed();
+    durability.onClosed();
   }
 
   private void closeIfFree() {
-    if (!flushing && working == 0 && !abandoned && whenClosed.isPresent()) {
+    if (!durability.isWorking() && working == 0 && !abandoned && whenClosed.isPresent()) {
+      if (durability.hasFlushFailed()) {
+        writeNoMore();
+      }
       closing.orElse(this::closeWhole).run();
       whenClosed.get().run();
     }
@@ -405,16 +252,8 @@ public final class GroupCommitLog implements JournaledLogs.Log {
 
   /** Frees the disk space of deleted segments, and flushes what has waited for long enough. */
   public void onTick(long nowMs) {
-    if (dirty && !urgent && !isClosing()) {
-      if (delayedSinceMs < 0) {
-        delayedSinceMs = nowMs;
-      }
-      boolean late = nowMs >= delayedSinceMs + LATEST_FLUSH_MS;
-      if ((late && log.settings().acknowledgesUnflushed()) || !delay.mayGoOn()) {
-        written();
-      }
-    }
-    if (!flushing && !compacting && !isClosing()) {
+    durability.onTick(nowMs);
+    if (!durability.isWorking() && !compacting && !isClosing()) {
       log.closeDeleted(nowMs);
     }
   }

@@ -2,6 +2,9 @@ package io.dure.runtime.host;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
+import io.dure.runtime.durability.DurabilityContext;
+import io.dure.runtime.durability.Journal;
+import io.dure.runtime.durability.LogOpener;
 import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
@@ -11,7 +14,6 @@ import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.FolderLocks;
-import io.dure.runtime.storage.Journal;
 import io.dure.runtime.storage.ReplicaStates;
 
 /** What the hosts of one event loop share: the loop, the disk, and the ways to other nodes. */
@@ -25,8 +27,7 @@ public record LoopContext(
     Clock clock,
     PeerLiveness peerLiveness,
     ReplicaStates states,
-    Journal journal,
-    JournaledLogs journaledLogs,
+    DurabilityContext durability,
     FolderLocks folders,
     ByteBudget tailBytes,
     ReplicationThrottle replicationThrottle,
@@ -34,6 +35,14 @@ public record LoopContext(
     FatalHandler fatal) {
   /** Bound of the newest records that all partitions of a loop keep in memory for followers. */
   public static final long TAIL_BYTES = 48L << 20;
+
+  public Journal journal() {
+    return durability.journal();
+  }
+
+  public LogOpener logOpener() {
+    return new LogOpener(disk, states, journal());
+  }
 
   /**
    * Runs a step that changes the owner of a log. If the step throws, the owner is in an unknown

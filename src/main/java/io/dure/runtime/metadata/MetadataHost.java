@@ -2,12 +2,13 @@ package io.dure.runtime.metadata;
 
 import io.dure.base.Check;
 import io.dure.base.DataFolderHistory;
+import io.dure.base.DiskException;
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
 import io.dure.base.Rng;
 import io.dure.controller.ControllerEvent;
 import io.dure.controller.ControllerSettings;
-import io.dure.log.FlushTicket;
+import io.dure.durability.CommittedRecordsGuard;
+import io.dure.durability.Verdict;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.ClusterImage;
@@ -22,9 +23,8 @@ import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.Node;
-import io.dure.runtime.host.CommittedRecordsGuard;
+import io.dure.runtime.durability.DurabilityHost;
 import io.dure.runtime.host.CompletenessReporter;
-import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
@@ -48,13 +48,12 @@ import org.slf4j.LoggerFactory;
  * its core, {@link Quorum}. Accessed only from the metadata loop; {@link #published} is for all
  * threads.
  */
-public final class MetadataHost implements ControllerHost.MetadataLog {
+public final class MetadataHost implements ControllerHost.MetadataLog, DurabilityHost.Owner {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataHost.class);
   private static final long TICK_MS = 25;
 
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
-  private final DurableEndMarker durableEnd;
   private List<NodeId> rememberedVoters;
   private final Quorum quorum;
   private final ControllerHost controller;
@@ -92,7 +91,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     StoredMetadata stored =
         UnreadableFileRewrite.opening(
             context.disk(), () -> StoredMetadata.open(context, snapshots, previousIncarnations));
-    PartitionLog log = stored.log();
+    PartitionLog log = stored.opened().log();
     this.published = new PublishedMetadata(context, stored.snapshot());
     this.committed =
         new CommittedMetadata(
@@ -104,18 +103,10 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
               log.settings(LogSettingsFactory.withFormatsOf(image, log.settings()));
               onPublished.accept(image);
             });
-    this.completeness = CompletenessReporter.ofMetadata(log);
+    this.completeness = new CompletenessReporter(stored.opened());
     previousIncarnations.onSnapshot(stored.snapshot());
     this.rememberedVoters = image().voters();
-    this.durableEnd = new DurableEndMarker(PartitionId.METADATA, log, context, this::onFlushed);
-    durableEnd.endsAt(log.endOffset());
-    this.groupCommitLog =
-        new GroupCommitLog(
-            context,
-            PartitionFolders.METADATA,
-            log,
-            durableEnd::flushed,
-            why -> context.fatal().stop("the metadata log failed: " + why.getMessage(), why));
+    this.groupCommitLog = new GroupCommitLog(context, stored.opened(), this);
     this.snapshotter =
         new MetadataSnapshotter(
             context,
@@ -128,7 +119,8 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     this.scrub =
         new MetadataScrubber(
             context, groupCommitLog, () -> image().endOffset(), snapshotter::replaceLogBefore);
-    QuorumState restored = restored(context.states().quorum(), log);
+    QuorumState known = context.states().quorum();
+    QuorumState restored = stored.opened().verdict().excludes() ? known.incomplete() : known;
     long waitMs = context.settings().uncleanRestartWaitMs();
     this.quorum =
         new Quorum(
@@ -138,23 +130,14 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
             restored,
             log.history(),
             log.flushedEnd(),
-            !context.states().stoppedCleanly(),
+            stored.opened().verdict() == Verdict.UNVERIFIED,
             quorumSettings.withUncleanRestartWaitMs(waitMs),
             replicaSettings);
     this.controller =
         new ControllerHost(context, this, controllerSettings.withUncleanRestartWaitMs(waitMs));
     this.processes = new BrokerProcesses(context, controller, this::image);
-    this.effects = new QuorumEffects(this, context, rng, groupCommitLog, durableEnd, snapshotter);
+    this.effects = new QuorumEffects(this, context, rng, groupCommitLog, snapshotter);
     this.status = statusNow();
-  }
-
-  /** The durable state of the quorum member; incomplete if the metadata log lacks something. */
-  private QuorumState restored(QuorumState known, PartitionLog log) {
-    QuorumState state = log.lacks().isPresent() ? known.incomplete() : known;
-    if (state.isIncomplete()) {
-      completeness.foundIncomplete();
-    }
-    return state;
   }
 
   /** Whether this node's copy of the metadata may lack records that it has acknowledged. */
@@ -213,6 +196,7 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     return effects.ledEpoch();
   }
 
+  @Override
   public long highWatermark() {
     return effects.highWatermark();
   }
@@ -252,10 +236,13 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
       snapshotter.onReset(from, resetLog);
       return;
     }
-    if (durableEnd.delays(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
+    if (groupCommitLog
+        .durability()
+        .holdsBack(message, quorum.replica().epoch(), () -> onReplication(from, message))) {
       return;
     }
-    CommittedRecordsGuard.violation(message, quorum.replica(), durableEnd.stored())
+    CommittedRecordsGuard.violation(
+            message, quorum.replica(), groupCommitLog.durability().storedEnd())
         .ifPresent(reason -> LOG.error("changes of the metadata are lost: {}", reason));
     boolean wasComplete = !isIncomplete();
     on(new QuorumEvent.ForReplica(new ReplicaEvent.Received(from, message)));
@@ -319,9 +306,9 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     List<NodeId> voters = image().voters();
     if (!voters.equals(rememberedVoters) && end >= image().endOffset()) {
       rememberedVoters = voters;
-      durableEnd.write(end);
+      groupCommitLog.durability().storeEnd();
     }
-    durableEnd.onTick(nowMs, end);
+    groupCommitLog.durability().onTick(nowMs);
   }
 
   /**
@@ -400,8 +387,19 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
     }
   }
 
-  private void onFlushed(FlushTicket ticket) {
-    on(new QuorumEvent.ForReplica(new ReplicaEvent.Flushed(ticket.generation(), ticket.end())));
+  @Override
+  public boolean hasJoined() {
+    return quorum.replica().hasJoined();
+  }
+
+  @Override
+  public void onDurable(long generation, long end, boolean flushed) {
+    on(new QuorumEvent.ForReplica(new ReplicaEvent.Flushed(generation, end)));
+  }
+
+  @Override
+  public void onFlushFailed(DiskException why) {
+    context.fatal().stop("the metadata log failed: " + why.getMessage(), why);
   }
 
   // ---- the metadata log as the controller uses it ----
@@ -440,7 +438,6 @@ public final class MetadataHost implements ControllerHost.MetadataLog {
 
   public void close(Runnable then) {
     closed = true;
-    durableEnd.write(quorum.replica().committedDurableEnd());
     snapshotter.close();
     controller.depose();
     controller.onCut(0);

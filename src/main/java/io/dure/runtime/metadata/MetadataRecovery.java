@@ -5,6 +5,8 @@ import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.durability.Completeness;
+import io.dure.durability.Evidence;
 import io.dure.log.PartitionLog;
 import io.dure.log.segment.TimedOffset;
 import io.dure.log.settings.LogSettings;
@@ -14,7 +16,7 @@ import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.quorum.QuorumState;
-import io.dure.runtime.host.DurableEndMarker;
+import io.dure.replication.ReplicaState;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.ReplicaStates;
 import java.util.ArrayList;
@@ -100,8 +102,7 @@ public final class MetadataRecovery {
             states.leastEnd(PartitionId.METADATA),
             states.quorum().epoch());
     try {
-      DurableEndMarker.compare(log, states.leastEnd(PartitionId.METADATA));
-      return look(log, states.quorum(), snapshots(disk), founders);
+      return look(log, states, snapshots(disk), founders);
     } finally {
       log.close();
       states.close();
@@ -109,11 +110,11 @@ public final class MetadataRecovery {
   }
 
   private static Found look(
-      PartitionLog log, QuorumState state, MetadataSnapshots snapshots, List<NodeId> founders) {
+      PartitionLog log, ReplicaStates states, MetadataSnapshots snapshots, List<NodeId> founders) {
     ClusterImage snapshot = snapshots.newest().orElse(ClusterImage.EMPTY);
     ClusterImage image = MetadataReplay.through(log, snapshot, log.endOffset());
     return new Found(
-        state.joinedEpoch(),
+        states.quorum().joinedEpoch(),
         image.endOffset(),
         log.maxTimestamp(log.endOffset()).map(TimedOffset::timestampMs),
         VoterRecordReader.recovered(founders, snapshot, log).newest(),
@@ -123,15 +124,19 @@ public final class MetadataRecovery {
             log.endOffset(),
             log.history().lastEpoch(),
             log.sizeBytes(),
-            flaw(log, state)));
+            flaw(log, states)));
   }
 
-  private static Optional<String> flaw(PartitionLog log, QuorumState state) {
-    return log.lacks()
-        .or(() ->
-            state.isIncomplete()
-                ? Optional.of("this data folder is not as it was when the node last had it")
-                : Optional.empty());
+  private static Optional<String> flaw(PartitionLog log, ReplicaStates states) {
+    var evidence =
+        new Evidence(
+            new ReplicaState(states.quorum().epoch(), states.quorum().joinedEpoch()),
+            states.leastEnd(PartitionId.METADATA),
+            states.stoppedCleanly(),
+            log.lacks(),
+            Evidence.Unflushed.NONE,
+            log.endOffset());
+    return Completeness.loss(evidence);
   }
 
   /**
@@ -156,7 +161,7 @@ public final class MetadataRecovery {
       List<NodeId> founders,
       UUID recovered) {
     QuorumState state = states.quorum();
-    Found found = look(log, state, snapshots, founders);
+    Found found = look(log, states, snapshots, founders);
     ClusterImage image = recovered(found.image(), self, recovered);
     snapshots.write(
         new MetadataSnapshots.Stored(image.endOffset(), Math.max(0, found.epoch())),

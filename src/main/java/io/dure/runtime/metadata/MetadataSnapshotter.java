@@ -113,10 +113,12 @@ final class MetadataSnapshotter {
     if (closed || start <= groupCommitLog.log().startOffset()) {
       return;
     }
-    groupCommitLog.whenNotFlushing(() -> {
-      groupCommitLog.log().advanceStart(start);
-      replica.accept(new ReplicaEvent.StartMoved(start));
-    });
+    groupCommitLog
+        .durability()
+        .whenNotFlushing(() -> {
+          groupCommitLog.log().advanceStart(start);
+          replica.accept(new ReplicaEvent.StartMoved(start));
+        });
   }
 
   // ---- transfer between nodes ----

@@ -14,7 +14,6 @@ import io.dure.quorum.QuorumState;
 import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
-import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.PeerMessage;
@@ -32,7 +31,6 @@ final class QuorumEffects {
   private final Rng rng;
   private final Quorum quorum;
   private final GroupCommitLog groupCommitLog;
-  private final DurableEndMarker durableEnd;
   private final ControllerHost controller;
   private final MetadataSnapshotter snapshotter;
   private int ledEpoch = -1;
@@ -43,14 +41,12 @@ final class QuorumEffects {
       LoopContext context,
       Rng rng,
       GroupCommitLog groupCommitLog,
-      DurableEndMarker durableEnd,
       MetadataSnapshotter snapshotter) {
     this.host = host;
     this.context = context;
     this.rng = rng;
     this.quorum = host.quorum();
     this.groupCommitLog = groupCommitLog;
-    this.durableEnd = durableEnd;
     this.controller = host.controller();
     this.snapshotter = snapshotter;
     this.highWatermark = groupCommitLog.log().startOffset();
@@ -85,7 +81,7 @@ final class QuorumEffects {
     Runnable done = () -> host.onPersisted(state);
     if (state.joinedEpoch() >= 0 && state.joinedEpoch() == state.epoch()) {
       host.committed().joining();
-      long held = durableEnd.joining(quorum.replica().committedDurableEnd());
+      long held = groupCommitLog.durability().onJoining();
       context.states().persist(state, held, context.loop(), done);
     } else {
       context.states().persist(state, context.loop(), done);
@@ -96,12 +92,10 @@ final class QuorumEffects {
     switch (effect) {
       case ReplicaEffect.Truncate e -> {
         groupCommitLog.truncateTo(e.end());
-        durableEnd.endsAt(e.end());
         controller.onCut(e.end());
       }
       case ReplicaEffect.Reset e -> {
         groupCommitLog.resetTo(e.start(), e.producers());
-        durableEnd.endsAt(e.start());
         controller.onCut(0);
       }
       case ReplicaEffect.Append e -> groupCommitLog.append(e.records());
@@ -161,7 +155,7 @@ final class QuorumEffects {
     highWatermark = Math.max(highWatermark, end); // a snapshot may cover more
     if (host.committed().applyTo(groupCommitLog.log(), end) && snapshotter.takeIfDue()) {
       // A voter whose log has lost records that its snapshot covers must not be elected.
-      durableEnd.write(quorum.replica().committedDurableEnd());
+      groupCommitLog.durability().storeEnd();
     }
     controller.onCommitted(end);
   }

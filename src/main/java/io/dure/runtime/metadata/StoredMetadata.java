@@ -6,8 +6,10 @@ import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.ClusterImage;
+import io.dure.quorum.QuorumState;
 import io.dure.quorum.VoterSets;
-import io.dure.runtime.host.DurableEndMarker;
+import io.dure.replication.ReplicaState;
+import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.StrayFolders;
@@ -19,7 +21,7 @@ import java.util.List;
  * @param snapshot the image of the newest snapshot; empty if there is none
  * @param voters the voter sets that snapshot and log name, committed or not
  */
-record StoredMetadata(PartitionLog log, ClusterImage snapshot, VoterSets voters) {
+record StoredMetadata(OpenedLog opened, ClusterImage snapshot, VoterSets voters) {
   /**
    * Opens the metadata log. A log that cannot be read, or whose beginning is covered by no
    * snapshot, is set aside for people to look at, and everything is copied from the other nodes.
@@ -29,7 +31,8 @@ record StoredMetadata(PartitionLog log, ClusterImage snapshot, VoterSets voters)
     long leastEnd = context.states().leastEnd(PartitionId.METADATA);
     ClusterImage snapshot = snapshots.newest().orElse(ClusterImage.EMPTY);
     List<NodeId> founders = context.settings().voters();
-    PartitionLog log = openLog(context, leastEnd);
+    OpenedLog opened = openLog(context, leastEnd);
+    PartitionLog log = opened.log();
     try {
       if (snapshot.endOffset() < log.startOffset()) {
         throw new DiskException(
@@ -38,7 +41,7 @@ record StoredMetadata(PartitionLog log, ClusterImage snapshot, VoterSets voters)
       }
       mark(context);
       return new StoredMetadata(
-          log,
+          opened,
           snapshot,
           VoterRecordReader.recovered(founders, snapshot, log, previousIncarnations::found));
     } catch (DiskException e) {
@@ -52,21 +55,21 @@ record StoredMetadata(PartitionLog log, ClusterImage snapshot, VoterSets voters)
           context.clock().plausibleWallMs(),
           String.valueOf(e.getMessage()));
     }
-    PartitionLog empty = openLog(context, Math.max(1, leastEnd));
+    OpenedLog empty = openLog(context, Math.max(1, leastEnd));
     mark(context);
     return new StoredMetadata(empty, ClusterImage.EMPTY, new VoterSets(founders, 0));
   }
 
-  private static PartitionLog openLog(LoopContext context, long leastEnd) {
-    PartitionLog log =
-        PartitionLog.open(
-            context.disk(),
+  private static OpenedLog openLog(LoopContext context, long leastEnd) {
+    QuorumState stored = context.states().quorum();
+    return context
+        .logOpener()
+        .open(
+            PartitionId.METADATA,
             PartitionFolders.METADATA,
             LogSettings.DEFAULT,
-            leastEnd,
-            context.states().quorum().epoch());
-    DurableEndMarker.compare(log, leastEnd);
-    return log;
+            new ReplicaState(stored.epoch(), stored.joinedEpoch()),
+            leastEnd);
   }
 
   private static void mark(LoopContext context) {

@@ -4,7 +4,6 @@ import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Incarnation;
 import io.dure.base.PartitionId;
-import io.dure.log.PartitionLog;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterDelta;
@@ -12,6 +11,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.settings.LogSettingsFactory;
 import io.dure.runtime.settings.NodeSettings;
@@ -323,16 +323,12 @@ final class AssignedReplicas {
             context.disk(), folder, topic.id(), leastEnd > 0, context.clock().plausibleWallMs())
         .map(old -> new PartitionId(old, partition.id().index()))
         .ifPresent(old -> context.states().forget(old, context.loop(), () -> {}));
-    PartitionLog log =
-        PartitionLog.open(
-            context.disk(),
-            folder,
-            settings,
-            leastEnd,
-            context.states().of(partition.id()).epoch());
+    OpenedLog log =
+        context
+            .logOpener()
+            .open(partition.id(), folder, settings, context.states().of(partition.id()), leastEnd);
     PartitionFolders.mark(context.disk(), folder, topic.id());
-    return new ReplicaHost(
-        partition, topic, folder, incarnation.orElseThrow(), log, context, loopReplicas);
+    return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, context, loopReplicas);
   }
 
   // ---- removal ----

@@ -227,7 +227,7 @@ public final class LoopReplicas {
     }
     long nowMs = context.clock().nowMs();
     ticker.onTick(nowMs);
-    context.journaledLogs().onTick();
+    context.durability().journaledLogs().onTick();
     listeners.tick(nowMs);
     compactor.onTick(nowMs);
     scrubber.onTick(nowMs);

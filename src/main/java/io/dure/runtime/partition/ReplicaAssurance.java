@@ -3,6 +3,7 @@ package io.dure.runtime.partition;
 import io.dure.base.Assurance;
 import io.dure.base.Clock;
 import io.dure.base.PartitionId;
+import io.dure.durability.Verdict;
 import io.dure.replication.Replica;
 import io.dure.replication.Role;
 import io.dure.runtime.host.MetadataView;
@@ -19,6 +20,9 @@ final class ReplicaAssurance {
    */
   private static final long CATCH_UP_MS = 5_000;
 
+  /** The verdict when the log was opened. */
+  private final Verdict verdict;
+
   /** The last epoch in which a leader has matched the replica in this process; -1 if none. */
   private int matchedEpoch = -1;
 
@@ -26,6 +30,10 @@ final class ReplicaAssurance {
 
   /** Whether the replica lost its leader, since that match, before it could catch up. */
   private boolean stale;
+
+  ReplicaAssurance(Verdict verdict) {
+    this.verdict = verdict;
+  }
 
   /** To be called after each step of the replica. */
   void onStep(Replica replica, Clock clock) {
@@ -39,7 +47,9 @@ final class ReplicaAssurance {
   }
 
   boolean isUnverified(PartitionId id, MetadataView metadata) {
-    return matchedEpoch < 0 && metadata.wasAssignedAtUncleanStop(id);
+    return matchedEpoch < 0
+        && verdict == Verdict.UNVERIFIED
+        && metadata.wasAssignedAtUncleanStop(id);
   }
 
   /** Returns the assurance for a fence response that is sent now. */

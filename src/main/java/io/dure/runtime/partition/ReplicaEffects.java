@@ -7,7 +7,6 @@ import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
 import io.dure.replication.Role;
-import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.FenceHandler.FenceRequest;
@@ -26,7 +25,6 @@ final class ReplicaEffects {
   private final LoopReplicas loopReplicas;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
-  private final DurableEndMarker durableEnd;
   private final LeaderStateReporter leaderState;
   private final FollowerSender followers;
   private Optional<FenceRequest> newestFence = Optional.empty();
@@ -35,7 +33,6 @@ final class ReplicaEffects {
       ReplicaHost host,
       LoopContext context,
       LoopReplicas loopReplicas,
-      DurableEndMarker durableEnd,
       LeaderStateReporter leaderState) {
     this.id = host.id();
     this.host = host;
@@ -43,7 +40,6 @@ final class ReplicaEffects {
     this.loopReplicas = loopReplicas;
     this.groupCommitLog = host.groupCommitLog();
     this.partition = host.partition();
-    this.durableEnd = durableEnd;
     this.leaderState = leaderState;
     this.followers = new FollowerSender(id, context, loopReplicas, groupCommitLog);
   }
@@ -57,13 +53,9 @@ final class ReplicaEffects {
     switch (effect) {
       case ReplicaEffect.Truncate e -> {
         groupCommitLog.truncateTo(e.end());
-        durableEnd.endsAt(e.end());
         groupCommitLog.log().producers().committedTo(partition.highWatermark());
       }
-      case ReplicaEffect.Reset e -> {
-        groupCommitLog.resetTo(e.start(), e.producers());
-        durableEnd.endsAt(e.start());
-      }
+      case ReplicaEffect.Reset e -> groupCommitLog.resetTo(e.start(), e.producers());
       case ReplicaEffect.Append e -> {
         groupCommitLog.append(e.records());
         host.load().took(e.records().sizeBytes());
@@ -105,7 +97,7 @@ final class ReplicaEffects {
   private void persist(ReplicaState state) {
     Runnable done = () -> host.onPersisted(state);
     if (state.joinedEpoch() == state.epoch()) {
-      long held = durableEnd.joining(host.committedDurableEnd());
+      long held = groupCommitLog.durability().onJoining();
       context.states().persist(id, state, held, context.loop(), done);
     } else {
       context.states().persist(id, state, context.loop(), done);

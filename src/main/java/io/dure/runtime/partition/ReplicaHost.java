@@ -4,7 +4,8 @@ import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.log.FlushTicket;
+import io.dure.durability.CommittedRecordsGuard;
+import io.dure.durability.DurabilityEvent;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.settings.LogSettings;
@@ -16,9 +17,9 @@ import io.dure.replication.ReplicaEffect;
 import io.dure.replication.ReplicaEvent;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;
-import io.dure.runtime.host.CommittedRecordsGuard;
+import io.dure.runtime.durability.DurabilityHost;
+import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.CompletenessReporter;
-import io.dure.runtime.host.DurableEndMarker;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.partition.FenceHandler.FenceRequest;
@@ -36,20 +37,19 @@ import java.util.function.Consumer;
  * <p>Events are handled in the order of their arrival, each with all its {@link ReplicaEffects}
  * before the next one. Response callbacks may call back into this host.
  */
-public final class ReplicaHost {
+public final class ReplicaHost implements DurabilityHost.Owner {
   private final PartitionId id;
   private final String topicName;
   private final LoopContext context;
   private final LoopReplicas loopReplicas;
   private final GroupCommitLog groupCommitLog;
-  private final DurableEndMarker durableEnd;
-  private final EarlyAcknowledgements early;
+  private final CompletenessReporter completeness;
   private final Replica replica;
   private final PartitionState partition;
   private final LeaderStateReporter leaderState;
   private final LogStartOffset start;
   private final ReplicaActivity activity;
-  private final ReplicaAssurance assurance = new ReplicaAssurance();
+  private final ReplicaAssurance assurance;
   private final PartitionLoad load = new PartitionLoad();
 
   /** Absent while the replica is idle. */
@@ -64,27 +64,23 @@ public final class ReplicaHost {
   ReplicaHost(
       PartitionImage image,
       TopicImage topic,
-      String folder,
       Incarnation incarnation,
-      PartitionLog log,
+      OpenedLog opened,
       LoopContext context,
       LoopReplicas loopReplicas) {
+    PartitionLog log = opened.log();
     this.id = image.id();
     this.topicName = topic.name();
     this.beganEmpty = log.endOffset() == 0;
     this.context = context;
     this.loopReplicas = loopReplicas;
-    this.durableEnd = new DurableEndMarker(id, log, context, this::onFlushed);
-    this.groupCommitLog = new GroupCommitLog(context, folder, log, durableEnd::flushed, this::fail);
-    this.early = new EarlyAcknowledgements(this, context, groupCommitLog, durableEnd);
-    groupCommitLog.delayFlushes(early);
-    DurableEndMarker.compare(log, context.states().leastEnd(id));
-    durableEnd.endsAt(log.endOffset());
+    this.groupCommitLog = new GroupCommitLog(context, opened, this);
+    this.completeness = new CompletenessReporter(opened);
     this.replica =
         new Replica(
             context.settings().self(),
             incarnation,
-            restored(log),
+            opened.verdict().applyTo(opened.evidence().state()),
             image.epoch(),
             log.history(),
             log.flushedEnd(),
@@ -92,33 +88,17 @@ public final class ReplicaHost {
     replica.compactedBefore(log.lastCompactedEnd());
     this.partition = new PartitionState(image, topic.internal(), context, replica);
     this.leaderState = new LeaderStateReporter(id, loopReplicas);
+    this.assurance = new ReplicaAssurance(opened.verdict());
     this.start = new LogStartOffset(this, context);
     this.activity = new ReplicaActivity(this, context);
   }
 
   private ReplicaWork work() {
     if (work.isEmpty()) {
-      var effects = new ReplicaEffects(this, context, loopReplicas, durableEnd, leaderState);
+      var effects = new ReplicaEffects(this, context, loopReplicas, leaderState);
       work = Optional.of(ReplicaWork.of(this, loopReplicas, effects));
     }
     return work.get();
-  }
-
-  private CompletenessReporter completeness() {
-    return CompletenessReporter.ofPartition(log(), folder(), early::loss);
-  }
-
-  /** The durable state of the replica; incomplete if its log lacks something. */
-  private ReplicaState restored(PartitionLog log) {
-    ReplicaState known = context.states().of(id);
-    ReplicaState state = early.loss().isPresent() ? known.withoutEnd() : known;
-    if (log.lacks().isPresent()) {
-      state = known.incomplete();
-    }
-    if (state.isIncomplete()) {
-      completeness().foundIncomplete();
-    }
-    return state;
   }
 
   /** To be called once, when other objects can find the host. */
@@ -145,6 +125,10 @@ public final class ReplicaHost {
 
   GroupCommitLog groupCommitLog() {
     return groupCommitLog;
+  }
+
+  DurabilityHost durability() {
+    return groupCommitLog.durability();
   }
 
   EpochHistory history() {
@@ -222,7 +206,7 @@ public final class ReplicaHost {
 
   /** Why this replica may hold less than it has acknowledged; empty if it is complete. */
   Optional<String> incomplete() {
-    return replica.state().isIncomplete() ? Optional.of(completeness().reason()) : Optional.empty();
+    return replica.state().isIncomplete() ? Optional.of(completeness.reason()) : Optional.empty();
   }
 
   /**
@@ -284,6 +268,7 @@ public final class ReplicaHost {
   void onSettings(LogSettings settings) {
     if (!settings.equals(groupCommitLog.log().settings())) {
       groupCommitLog.log().settings(settings);
+      durability().onSettings();
       start.settingsChanged();
     }
   }
@@ -306,7 +291,7 @@ public final class ReplicaHost {
     }
     if (closed
         || setsAsideCommittedRecords(message)
-        || durableEnd.delays(message, replica.epoch(), () -> onMessage(from, message))) {
+        || durability().holdsBack(message, replica.epoch(), () -> onMessage(from, message))) {
       return;
     }
     boolean wasComplete = !replica.state().isIncomplete();
@@ -319,7 +304,7 @@ public final class ReplicaHost {
       loopReplicas.onFollowerProgress(from);
     }
     if (wasComplete && replica.state().isIncomplete()) {
-      completeness().becameIncomplete();
+      completeness.becameIncomplete();
     }
   }
 
@@ -345,32 +330,33 @@ public final class ReplicaHost {
     on(new ReplicaEvent.StartMoved(batchStart));
   }
 
-  private void onFlushed(FlushTicket ticket) {
-    on(new ReplicaEvent.Flushed(ticket.generation(), ticket.end()));
-    start.onFlushed();
-    early.flushed(ticket.end());
+  @Override
+  public boolean hasJoined() {
+    return replica.hasJoined();
   }
 
-  /**
-   * Everything before {@code end} counts as flushed from now on, although it is not yet.
-   *
-   * @param generation the log's generation
-   */
-  void onHeld(long generation, long end) {
+  @Override
+  public long highWatermark() {
+    return replica.highWatermark();
+  }
+
+  @Override
+  public void onDurable(long generation, long end, boolean flushed) {
     on(new ReplicaEvent.Flushed(generation, end));
+    if (flushed) {
+      start.onFlushed();
+    }
   }
 
-  /** Everything before it is committed, and durable here in the log or in the journal. */
-  long committedDurableEnd() {
-    return log().settings().acknowledgesUnflushed() || early.isMemory()
-        ? Math.min(replica.committedDurableEnd(), log().flushedEnd())
-        : replica.committedDurableEnd();
+  @Override
+  public void onFlushFailed(DiskException why) {
+    fail(why);
   }
 
   /** The log was idle for long, and is flushed. */
   void onResting() {
-    early.resting();
-    durableEnd.write(committedDurableEnd());
+    durability().on(new DurabilityEvent.Idle());
+    durability().storeEnd();
     replica.rest(history());
   }
 
@@ -382,8 +368,8 @@ public final class ReplicaHost {
     start.onFlushed();
     if (!closed && before && !replica.durable().isIncomplete()) {
       groupCommitLog.log().markComplete();
-      early.complete();
-      completeness().becameComplete();
+      durability().on(new DurabilityEvent.Completed());
+      completeness.becameComplete();
     }
   }
 
@@ -409,7 +395,6 @@ public final class ReplicaHost {
     clients().endLongLeaderChange(nowMs);
     boolean busy = activity.isBusy(nowMs);
     step(new ReplicaEvent.Tick(nowMs));
-    durableEnd.onTick(nowMs, committedDurableEnd());
     if (!busy && groupCommitLog.isIdle()) {
       groupCommitLog.dropRecentRecords();
     }
@@ -556,7 +541,7 @@ public final class ReplicaHost {
     Optional<String> violation =
         isLearner()
             ? Optional.empty()
-            : CommittedRecordsGuard.violation(message, replica, durableEnd.stored());
+            : CommittedRecordsGuard.violation(message, replica, durability().storedEnd());
     violation.ifPresent(reason -> {
       loopReplicas.assigned().onCommittedRecordsLost(this, reason);
       close(() -> {
@@ -578,9 +563,6 @@ public final class ReplicaHost {
 
   /** Closes the replica and its log, then runs {@code then}. Waiting requests are answered. */
   void close(Runnable then) {
-    if (!closed) {
-      durableEnd.write(committedDurableEnd());
-    }
     closed = true;
     endLeadership();
     groupCommitLog.close(then);

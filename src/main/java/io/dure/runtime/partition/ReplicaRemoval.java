@@ -2,9 +2,9 @@ package io.dure.runtime.partition;
 
 import io.dure.base.Disk;
 import io.dure.base.PartitionId;
+import io.dure.runtime.durability.Journal;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.storage.FolderLocks;
-import io.dure.runtime.storage.Journal;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.ReplicaStates;
 import io.dure.runtime.storage.StrayFolders;

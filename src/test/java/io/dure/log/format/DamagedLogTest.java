@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.DiskException;
+import io.dure.durability.Completeness;
+import io.dure.durability.Evidence;
+import io.dure.durability.Evidence.Unflushed;
 import io.dure.log.AppendInfo;
 import io.dure.log.PartitionLog;
 import io.dure.log.producer.ProducerVerdict;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
-import io.dure.runtime.host.DurableEndMarker;
+import io.dure.replication.ReplicaState;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;
@@ -455,8 +458,12 @@ class DamagedLogTest {
 
     log = PartitionLog.open(random, FOLDER, settings, 30, -1);
 
-    DurableEndMarker.compare(log, 30);
-    assertThat(log.endOffset() == 30 || log.lacks().isPresent()).as("damaged: " + file).isTrue();
+    var evidence =
+        new Evidence(
+            new ReplicaState(1, 1), 30, false, log.lacks(), Unflushed.NONE, log.endOffset());
+    assertThat(log.endOffset() == 30 || Completeness.loss(evidence).isPresent())
+        .as("damaged: " + file)
+        .isTrue();
     for (int i = 0; i < log.endOffset(); i++) {
       byte[] found;
       try {

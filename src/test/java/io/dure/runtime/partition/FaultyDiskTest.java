@@ -36,9 +36,14 @@ class FaultyDiskTest {
   private SimClient client;
   private List<PartitionId> partitions;
 
+  private JournalSettings journal = new JournalSettings(8 << 20, 1, 64 << 10);
+
+  /** Elections do not wait for the sound broker, so that only the disk's evidence protects. */
   private void start(int nodes, int partitionCount, String durability) {
-    var journal = new JournalSettings(8 << 20, 1, 64 << 10);
-    cluster = new SimCluster(7, nodes, 1).tuned(node -> node.withJournal(journal)).startAll();
+    cluster =
+        new SimCluster(7, nodes, 1)
+            .tuned(node -> node.withJournal(journal).withUncleanRestartWaitMs(0))
+            .startAll();
     client = new SimClient(cluster);
     client.awaitServing();
     TopicId topic =
@@ -127,6 +132,7 @@ class FaultyDiskTest {
 
   @Test
   void storedEndSurvivesJoiningAfterRestart() {
+    journal = new JournalSettings(8 << 20, Integer.MAX_VALUE, 64 << 10); // it would repair the log
     start(3, 1, "flushed");
     cluster.runForMs(3_000);
     DiskCopy older = cluster.disk(DAMAGED).copy();
@@ -213,7 +219,7 @@ class FaultyDiskTest {
     cluster.disk(DAMAGED).restore(older);
     cluster.start(DAMAGED);
     cluster.start(STALE);
-    cluster.runForMs(40_000);
+    cluster.runForMs(5_000);
 
     cluster.start(SOUND);
     cluster.runForMs(5_000);

@@ -42,7 +42,7 @@ class FileDiskTest {
 
   @Test
   void blocksAndOtherBytesComeBackWhereTheyWereWritten() {
-    ByteBuffer blocks = JournalGroup.buffer(3 * 4096);
+    ByteBuffer blocks = ByteBuffer.allocateDirect(4 * 4096).alignedSlice(4096);
     for (int i = 0; i < blocks.limit(); i++) {
       blocks.put(i, (byte) (i / 4096 + 1));
     }

@@ -2,7 +2,7 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.runtime.storage.JournalProbe;
+import io.dure.runtime.durability.JournalProbe;
 import io.dure.sim.DiskCopy;
 import io.dure.sim.SimDisk;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.dure.runtime.host;
+package io.dure.durability;
 
 import io.dure.log.format.EpochHistory;
 import io.dure.replication.Replica;

@@ -1,12 +1,13 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.PartitionId;
+import io.dure.runtime.durability.JournalGroup.Entry;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.settings.JournalSettings;
-import io.dure.runtime.storage.JournalGroup.Entry;
+import io.dure.runtime.storage.UnreadableFileRewrite;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.dure.runtime.host;
+package io.dure.runtime.durability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
 import io.dure.base.PartitionId;
@@ -27,7 +27,7 @@ record JournalGroup(
     long number,
     Set<Integer> needed,
     boolean ends,
-    String memory,
+    String bootId,
     List<Entry> entries,
     int blockBytes) {
   static final int BLOCK_BYTES = 4096;
@@ -43,7 +43,7 @@ record JournalGroup(
   private static final int HEAD_BYTES = 15 + 4 * MOST_FILES;
 
   private static final int ENTRY_BYTES = 40;
-  private static final int MOST_MEMORY_BYTES = 128;
+  private static final int MAX_BOOT_ID_BYTES = 128;
   private static final byte[] PADDING = new byte[BLOCK_BYTES];
 
   /** More than any group has. */
@@ -106,7 +106,7 @@ record JournalGroup(
 
   /** An upper bound of the bytes that a group with entries of {@code bytes} takes. */
   static int blockBytes(int bytes) {
-    int content = HEAD_BYTES + MOST_MEMORY_BYTES + bytes;
+    int content = HEAD_BYTES + MAX_BOOT_ID_BYTES + bytes;
     int sectors = content / (SECTOR_BYTES - STAMP_BYTES) + 1;
     return upToBlock(sectors * SECTOR_BYTES);
   }
@@ -127,12 +127,12 @@ record JournalGroup(
       long number,
       Set<Integer> needed,
       boolean ends,
-      String memory,
+      String bootId,
       List<Entry> entries,
       ByteBuffer out) {
     int start = out.position();
     var content = new Content(out, number);
-    ByteBuffer name = StandardCharsets.UTF_8.encode(memory);
+    ByteBuffer name = StandardCharsets.UTF_8.encode(bootId);
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES + name.remaining());
     head.position(SIZE_AT - CRC_AT + 4);
     needed.forEach(head::putInt);
@@ -271,7 +271,7 @@ record JournalGroup(
       entries.add(new Entry(partition, mark, end, List.of(content.slice(at, bytes)), at));
       content.position(at + bytes);
     }
-    String memory = StandardCharsets.UTF_8.decode(name).toString();
-    return new JournalGroup(number, needed, ends, memory, entries, blockBytes);
+    String bootId = StandardCharsets.UTF_8.decode(name).toString();
+    return new JournalGroup(number, needed, ends, bootId, entries, blockBytes);
   }
 }

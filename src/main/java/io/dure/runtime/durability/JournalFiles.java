@@ -1,7 +1,7 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
-import io.dure.runtime.storage.JournalGroup.Entry;
+import io.dure.runtime.durability.JournalGroup.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

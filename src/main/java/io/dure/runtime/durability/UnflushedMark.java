@@ -1,4 +1,4 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
@@ -13,18 +13,20 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * A file in the folder of a log whose replica acknowledges records before it flushes the log. It
- * names the memory that holds them ({@link Disk#bootId}). If a later process of the node has
- * another one, the machine has lost its memory in between, and with it perhaps acknowledged
- * records, unless the journal has them.
+ * A file in the directory of a log whose replica acknowledges records before it flushes the log. A
+ * process that finds it knows that the log alone may lack acknowledged records.
  *
- * <p>There are two such files with the same content: a replica whose only mark is lost with its
- * memory would take itself for complete.
+ * <p>There are two such files with the same content, because a replica that loses its only mark
+ * together with the page cache would take itself for complete.
  *
- * @param memory the memory that holds what is not flushed
- * @param journal the number with which the journal has all of that; empty if it has not
+ * @param bootId the boot in which the mark was written. Only earlier releases use it
+ * @param journal the number of the journal entries that hold the unflushed records; empty if these
+ *     are only in the page cache
  */
-public record UnflushedMark(String memory, OptionalLong journal) {
+public record UnflushedMark(String bootId, OptionalLong journal) {
+  /** Says that unflushed records are lost, and that no journal entry is to be replayed. */
+  static final UnflushedMark LOST = new UnflushedMark("lost", OptionalLong.empty());
+
   private static final List<String> NAMES = List.of("unflushed", "unflushed.copy");
   private static final String JOURNAL = "\njournal ";
   private static final int MOST_BYTES = 256;
@@ -42,13 +44,13 @@ public record UnflushedMark(String memory, OptionalLong journal) {
 
   /**
    * The mark of a folder, if it has one. An empty one has never been durable, and is none. If the
-   * files differ, one is damaged or was about to be replaced: the one counts that does not rely on
-   * the journal.
+   * files differ, one is damaged or was about to be replaced: one that does not rely on the journal
+   * takes precedence, and otherwise the newer one.
    */
   public static Optional<UnflushedMark> read(Disk disk, String folder) {
     return NAMES.stream()
         .flatMap(name -> readFile(disk, folder + "/" + name).stream())
-        .min(Comparator.comparing(mark -> mark.journal().isPresent()));
+        .max(Comparator.comparingLong(mark -> mark.journal().orElse(Long.MAX_VALUE)));
   }
 
   private static Optional<UnflushedMark> readFile(Disk disk, String name) {
@@ -66,7 +68,7 @@ public record UnflushedMark(String memory, OptionalLong journal) {
     }
   }
 
-  /** A damaged mark names no memory that there is. */
+  /** A damaged mark has no journal number, so its replica is incomplete. */
   private static UnflushedMark parse(String text) {
     int at = text.indexOf(JOURNAL);
     String number = at < 0 ? "" : text.substring(at + JOURNAL.length()).replaceFirst(" .*", "");
@@ -81,9 +83,9 @@ public record UnflushedMark(String memory, OptionalLong journal) {
 
   private String text() {
     if (journal.isEmpty()) {
-      return memory;
+      return bootId;
     }
-    String text = memory + JOURNAL + journal.getAsLong();
+    String text = bootId + JOURNAL + journal.getAsLong();
     var crc = new CRC32C();
     crc.update(StandardCharsets.UTF_8.encode(text));
     return text + " " + Long.toHexString(crc.getValue());
@@ -102,8 +104,9 @@ public record UnflushedMark(String memory, OptionalLong journal) {
     disk.flushFolder(folder);
   }
 
-  /** Removes the mark. A power cut may bring it back until the folder is flushed. */
+  /** Removes the mark. Durable on return. */
   public static void delete(Disk disk, String folder) {
     NAMES.forEach(name -> disk.delete(folder + "/" + name));
+    disk.flushFolder(folder);
   }
 }

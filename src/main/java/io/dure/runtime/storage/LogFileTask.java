@@ -1,4 +1,4 @@
-package io.dure.runtime.host;
+package io.dure.runtime.storage;
 
 import io.dure.base.DiskException;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class LogFileTask implements Runnable {
   /**
    * @param stopsNode selects the failures that stop the node nevertheless
    */
-  LogFileTask(Runnable work, Predicate<DiskException> stopsNode) {
+  public LogFileTask(Runnable work, Predicate<DiskException> stopsNode) {
     this.work = work;
     this.stopsNode = stopsNode;
   }

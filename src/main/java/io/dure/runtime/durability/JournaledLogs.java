@@ -1,4 +1,4 @@
-package io.dure.runtime.host;
+package io.dure.runtime.durability;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

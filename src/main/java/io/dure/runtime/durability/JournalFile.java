@@ -1,11 +1,11 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskException;
 import io.dure.base.DiskFile;
 import io.dure.base.PartitionId;
-import io.dure.runtime.storage.JournalGroup.Entry;
-import io.dure.runtime.storage.JournalGroup.Found;
+import io.dure.runtime.durability.JournalGroup.Entry;
+import io.dure.runtime.durability.JournalGroup.Found;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -203,19 +203,19 @@ final class JournalFile {
   }
 
   /** Begins the file anew with a group that has no entries. Durable on return, but for its name. */
-  void begin(int newNumber, Set<Integer> files, String memory, ByteBuffer buffer) {
+  void begin(int newNumber, Set<Integer> files, String bootId, ByteBuffer buffer) {
     number = newNumber;
     groups = 0;
     end = 0;
     ended = false;
     damaged = false;
-    write(List.of(), files, false, memory, buffer);
+    write(List.of(), files, false, bootId, buffer);
   }
 
   /** Writes a group. Durable on return. */
   void write(
-      List<Entry> entries, Set<Integer> files, boolean ends, String memory, ByteBuffer buffer) {
-    JournalGroup.encode(nextGroup(), files, ends, memory, entries, buffer.clear());
+      List<Entry> entries, Set<Integer> files, boolean ends, String bootId, ByteBuffer buffer) {
+    JournalGroup.encode(nextGroup(), files, ends, bootId, entries, buffer.clear());
     int size = buffer.position();
     file.write(end, buffer.flip());
     growPast(end + size);

@@ -1,4 +1,4 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import java.nio.ByteBuffer;
 

@@ -1,8 +1,8 @@
-package io.dure.runtime.storage;
+package io.dure.runtime.durability;
 
 import io.dure.base.PartitionId;
-import io.dure.runtime.storage.JournalGroup.Entry;
-import io.dure.runtime.storage.JournalGroup.Found;
+import io.dure.runtime.durability.JournalGroup.Entry;
+import io.dure.runtime.durability.JournalGroup.Found;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

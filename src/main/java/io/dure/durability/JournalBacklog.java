@@ -1,0 +1,109 @@
+package io.dure.durability;
+
+import io.dure.log.format.BatchFormat;
+import io.dure.log.format.BatchSpan;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The appends of one log that are not flushed, and how far the journal covers them. What is
+ * acknowledged through the journal begins where the log is flushed and has no gaps. Owned by one
+ * {@link Durability}, from the first append until the log idles or is truncated.
+ */
+final class JournalBacklog {
+  /** A log stops using the journal while it holds on to a file that is this many files old. */
+  private static final int MAX_FILES_BEHIND = 2;
+
+  private final JournalLimits limits;
+
+  /** The newest appends, which are neither flushed nor passed to the journal. */
+  private final List<BatchSpan> pending = new ArrayList<>(0);
+
+  private int pendingBytes;
+  private long appends;
+
+  /** Records before this offset are not in the journal, so only a flush makes them durable. */
+  private long gapEnd;
+
+  /** The oldest journal file with unflushed records of the log. File numbers start at 1. */
+  private int oldestFile;
+
+  /**
+   * @param from the offset of the first append
+   */
+  JournalBacklog(JournalLimits limits, long from) {
+    this.limits = limits;
+    this.gapEnd = from;
+  }
+
+  void onAppended(BatchSpan records) {
+    appends++;
+    pending.add(records);
+    pendingBytes += records.sizeBytes();
+    if (pendingBytes > limits.maxEntryBytes() || hasLargeBatch(records)) {
+      bypass(records.end());
+    }
+  }
+
+  /**
+   * A producer of large batches has several in flight, which one flush of the log serves. A
+   * follower receives many batches in one append, so the size of the append does not show that.
+   */
+  private boolean hasLargeBatch(BatchSpan records) {
+    ByteBuffer bytes = records.bytes();
+    return BatchFormat.sizeBytes(bytes, bytes.position()) > limits.maxEntryBytes() / 2;
+  }
+
+  /** Leaves everything before {@code end}, and all pending appends, to a flush of the log. */
+  void bypass(long end) {
+    gapEnd = Math.max(gapEnd, pending.isEmpty() ? end : Math.max(end, pending.getLast().end()));
+    pending.clear();
+    pendingBytes = 0;
+  }
+
+  /** Whether the log has had enough appends to make a mark worth its cost. */
+  boolean isBusy() {
+    return appends >= limits.minAppends();
+  }
+
+  boolean hasGap(long flushedEnd) {
+    return flushedEnd < gapEnd;
+  }
+
+  boolean holdsOldFile(int newestFile) {
+    return holdsFile() && newestFile - oldestFile >= MAX_FILES_BEHIND;
+  }
+
+  boolean holdsFile() {
+    return oldestFile > 0;
+  }
+
+  /** Removes and returns the batches of the pending appends. */
+  List<ByteBuffer> takePending() {
+    List<ByteBuffer> batches = new ArrayList<>(pending.size());
+    for (BatchSpan records : pending) {
+      batches.add(records.bytes());
+    }
+    pending.clear();
+    pendingBytes = 0;
+    return batches;
+  }
+
+  /** Records an entry in {@code file}, and returns whether the log also holds an older file. */
+  boolean onWritten(int file) {
+    if (!holdsFile()) {
+      oldestFile = file;
+    }
+    return file > oldestFile;
+  }
+
+  void onFlushed(long flushedEnd, long logEnd, int newestFile) {
+    while (!pending.isEmpty() && pending.getFirst().end() <= flushedEnd) {
+      pendingBytes -= pending.removeFirst().sizeBytes();
+    }
+    if (holdsFile()) {
+      oldestFile = flushedEnd < logEnd ? newestFile : 0;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package io.dure.durability;
+
+/**
+ * How a log makes its appends durable at present. Only the {@link Early} modes acknowledge a record
+ * before the log is flushed. They require a durable <em>mark</em> in the log's directory, from
+ * which the next process learns that the log alone may lack acknowledged records.
+ *
+ * <pre>
+ *   Flush ─▶ Marking ─▶ Journal | Memory ─▶ Draining ─▶ Unmarking ─▶ Flush
+ *               │                              ▲            │
+ *               ▼                          Incomplete       ▼
+ *           MarkFailed                                  MarkFailed
+ * </pre>
+ */
+public sealed interface Mode {
+  /** The directory has no mark. */
+  record Flush() implements Mode {}
+
+  /** A mark is being written. */
+  record Marking() implements Mode {}
+
+  /** The mark is durable, and records are acknowledged before the log is flushed. */
+  sealed interface Early extends Mode {}
+
+  /**
+   * A record is acknowledged when the journal holds it.
+   *
+   * @param mark the number in the mark; only journal entries with this number are replayed
+   */
+  record Journal(long mark) implements Early {}
+
+  /** A record is acknowledged when it is in the page cache. */
+  record Memory() implements Early {}
+
+  /**
+   * The mark is that of an earlier process or policy. It stays until the records that it covers are
+   * flushed.
+   */
+  record Draining() implements Mode {}
+
+  /** The mark is being removed. A power cut can still bring it back. */
+  record Unmarking() implements Mode {}
+
+  /** The mark could not be written or removed, and may exist. It is removed when the log idles. */
+  record MarkFailed() implements Mode {}
+
+  /**
+   * An earlier process acknowledged records that may be lost. Its mark stays as evidence for later
+   * processes until the replica is complete.
+   */
+  record Incomplete() implements Mode {}
+
+  Mode FLUSH = new Flush();
+}

@@ -1,0 +1,35 @@
+package io.dure.durability;
+
+import io.dure.replication.ReplicaState;
+
+/** Whether a replica holds everything that it has acknowledged. */
+public enum Verdict {
+  /** It does. */
+  COMPLETE,
+  /**
+   * No evidence shows a loss, but after an unclean stop some losses leave none. An election with a
+   * bare majority waits for another replica.
+   */
+  UNVERIFIED,
+  /**
+   * The newest records may be lost. The replica is excluded from elections and commits, but its
+   * joined epoch still ranks it in an election that accepts a loss.
+   */
+  TAIL_LOST,
+  /** Any record may be lost. The replica is excluded from elections and commits. */
+  INCOMPLETE;
+
+  /** Whether the replica is excluded from elections and commits until it has caught up. */
+  public boolean excludes() {
+    return this == TAIL_LOST || this == INCOMPLETE;
+  }
+
+  /** The state with which the replica starts. */
+  public ReplicaState applyTo(ReplicaState stored) {
+    return switch (this) {
+      case COMPLETE, UNVERIFIED -> stored;
+      case TAIL_LOST -> stored.withoutEnd();
+      case INCOMPLETE -> stored.incomplete();
+    };
+  }
+}

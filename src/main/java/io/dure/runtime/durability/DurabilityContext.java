@@ -1,0 +1,17 @@
+package io.dure.runtime.durability;
+
+import io.dure.base.Disk;
+import io.dure.durability.JournalLimits;
+import io.dure.runtime.loop.FlushQueue;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.storage.ReplicaStates;
+
+/** What the {@link DurabilityHost}s of one event loop share. */
+public record DurabilityContext(
+    Loop loop,
+    Disk disk,
+    FlushQueue flushes,
+    ReplicaStates states,
+    Journal journal,
+    JournalLimits journalLimits,
+    JournaledLogs journaledLogs) {}
