@@ -111,7 +111,8 @@ final class DureCommand {
           + "The brokers did not answer in time. "
           + DURE
           + " doctor tells why: a cluster without a"
-          + " majority of its nodes decides nothing, for one. Or give --timeout more milliseconds.";
+          + " majority of its nodes decides nothing, for one, and after an unclean stop a bare"
+          + " majority waits up to unclean.restart.wait.ms. Or give --timeout more milliseconds.";
     }
     if (cause instanceof CommandException) {
       return message;

@@ -5,6 +5,7 @@ import static io.dure.cli.StatusCommand.object;
 import io.dure.cli.ClusterView.Partition;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,9 +35,18 @@ import picocli.CommandLine.Parameters;
     description = {
       "Have partitions without a leader go on with the copies that are left.",
       "For brokers that will never come back; shows what may be lost, and does nothing more",
-      "without --yes-lose-data."
+      "without --yes-lose-data. Waits up to 45 s for a controller unless --timeout is given."
     })
 final class RecoverCommand implements Callable<Integer> {
+  /**
+   * The default timeout of this command. It is typically run after a crash, when the election of
+   * the controller may take {@code unclean.restart.wait.ms}, 30 seconds by default.
+   */
+  private static final int TIMEOUT_MS = 45_000;
+
+  /** A new controller needs this time to find the dead brokers and the partitions that they led. */
+  private static final Duration NEW_CONTROLLER_DELAY = Duration.ofSeconds(2);
+
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(
@@ -60,6 +70,9 @@ final class RecoverCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     if (yes && dryRun) {
       throw new CommandException("--dry-run only tells, --yes-lose-data does it: give one of them");
+    }
+    if (!cluster.isGiven("--timeout")) {
+      cluster.timeoutMs = TIMEOUT_MS;
     }
     try (Admin admin = cluster.majorityAdmin()) {
       ClusterView view = controlledView(admin);
@@ -115,11 +128,15 @@ final class RecoverCommand implements Callable<Integer> {
    */
   private static ClusterView controlledView(Admin admin)
       throws ExecutionException, InterruptedException {
+    long startedNs = System.nanoTime();
     ClusterView view = ClusterView.read(admin, true);
-    if (view.controller().isPresent()) {
+    // A broker that has just started does not respond until there is a controller.
+    boolean waited = System.nanoTime() - startedNs > NEW_CONTROLLER_DELAY.toNanos();
+    if (view.controller().isPresent() && !waited) {
       return view;
     }
     admin.describeMetadataQuorum().quorumInfo().get();
+    Thread.sleep(NEW_CONTROLLER_DELAY);
     return ClusterView.read(admin, true);
   }
 

@@ -101,7 +101,8 @@ public enum FindingTexts {
               "No controller: nobody leads the metadata log, so nothing can be created, changed or"
                   + " moved.",
               "{majority} of the brokers {voters} have to run and reach each other. Start those"
-                  + " that are down; their logs say whom they miss.");
+                  + " that are down; their logs say whom they miss. After an unclean stop, a bare"
+                  + " majority waits up to unclean.restart.wait.ms for another broker.");
       case BROKER_AWAY ->
           new Text(
               "Broker {broker} ({address}) is away.",
@@ -113,7 +114,8 @@ public enum FindingTexts {
           new Text(
               "{count} partitions have no leader: {partitions}.",
               "A leader needs a majority of a partition's copies. Start the brokers that hold the"
-                  + " others: {brokers}.");
+                  + " others: {brokers}. After an unclean stop, a bare majority waits up to"
+                  + " unclean.restart.wait.ms for another replica.");
       case WRITES_REFUSED ->
           new Text(
               "{count} partitions refuse writes, too few of their copies are up: {partitions}.",
@@ -323,7 +325,8 @@ public enum FindingTexts {
       case NO_CONTROLLER ->
           new Text(
               "컨트롤러가 없습니다. 메타데이터 로그의 리더가 없어 아무것도 만들거나 바꾸거나 옮길 수 없습니다.",
-              "브로커 {voters} 가운데 {majority}개가 서로 연결되어야 합니다. 꺼진 것을 시작해 주세요. 누구를 기다리는지 로그에 있습니다.");
+              "브로커 {voters} 가운데 {majority}개가 서로 연결되어야 합니다. 꺼진 것을 시작해 주세요. 누구를 기다리는지 로그에 있습니다."
+                  + " 비정상 종료 뒤에는 과반수가 모여도 다른 브로커를 unclean.restart.wait.ms 동안 기다릴 수 있습니다.");
       case BROKER_AWAY ->
           new Text(
               "브로커 {broker}({address})의 소식이 끊겼습니다.",
@@ -334,7 +337,8 @@ public enum FindingTexts {
       case PARTITION_OFFLINE ->
           new Text(
               "파티션 {count}개에 리더가 없습니다: {partitions}.",
-              "리더가 되려면 복제본의 과반수가 있어야 합니다. 나머지를 가진 브로커를 시작해 주세요: {brokers}.");
+              "리더가 되려면 복제본의 과반수가 있어야 합니다. 나머지를 가진 브로커를 시작해 주세요: {brokers}."
+                  + " 비정상 종료 뒤에는 과반수가 모여도 다른 복제본을 unclean.restart.wait.ms 동안 기다릴 수 있습니다.");
       case WRITES_REFUSED ->
           new Text(
               "살아 있는 복제본이 모자라 파티션 {count}개가 쓰기를 거절합니다: {partitions}.",

@@ -110,6 +110,12 @@ final class InProcessNodeView implements NodeView {
       missing.add(
           "no leader of the metadata log is in reach; a majority of nodes %s is needed for one"
               .formatted(numbers(status.voters())));
+      long reachable = status.voters().stream().filter(here.get()::reachable).count();
+      if (reachable > status.voters().size() / 2 && reachable < status.voters().size()) {
+        missing.add(
+            "a majority is reachable; after an unclean stop it waits up to"
+                + " unclean.restart.wait.ms for another node");
+      }
     }
     if (!here.get().isServing()) {
       missing.add("this node is not registered with the controller yet");
