@@ -66,8 +66,7 @@ public final class ProducerReplay {
 
   private void replay(
       Segment segment, long from, long end, ProducerTable table, Consumer<AbortedTxn> onAborted) {
-    int position = from <= segment.base() ? 0 : segment.positionBefore(from, settings);
-    var cursor = new BatchCursor(segment.file(), position, segment.sizeBytes());
+    BatchCursor cursor = segment.cursorBefore(from, settings);
     while (cursor.next() && cursor.endOffset() <= end) {
       if (cursor.baseOffset() >= from && isWhole(cursor)) {
         table.apply(cursor.header(), cursor.headerAt()).ifPresent(onAborted);

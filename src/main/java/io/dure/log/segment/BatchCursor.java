@@ -48,15 +48,6 @@ public final class BatchCursor {
     this.nextOffset = baseOffset;
   }
 
-  /** Takes the first base offset from the file, so that only the second batch confirms it. */
-  public BatchCursor(DiskFile file, long start, long limit) {
-    this(file, start, limit, 0);
-    if (start < limit) {
-      fill(FIRST_READ_BYTES);
-      nextOffset = BatchFormat.baseOffset(chunk, 0);
-    }
-  }
-
   /** Starts at an index entry, which has the last offset (inclusive) of its batch. */
   static BatchCursor atIndexEntry(DiskFile file, long start, long limit, long lastOffset) {
     var cursor = new BatchCursor(file, start, limit, 0);

@@ -260,6 +260,9 @@ final class PartitionReads {
                   batch.why()));
       return outcome;
     } catch (DiskException e) {
+      if (e.isCorrupt()) {
+        host.lookForDamage(host.history().start());
+      }
       LOG.error("partition {} cannot be searched: {}", host.id(), e.getMessage());
       return new LocateOutcome.Refused(WireError.KAFKA_STORAGE_ERROR, Optional.empty());
     }

@@ -169,6 +169,20 @@ class ChangedHeaderTest {
   }
 
   @Test
+  void producerStateIsNotRebuiltFromChangedBaseOffset() {
+    log.settings(SETTINGS.withSegmentBytes(100));
+    for (int sequence = 0; sequence < 2; sequence++) {
+      log.appendAsLeader(LogFixture.batch(1, 7, 0, sequence), 1, 0);
+    }
+    disk.list(FOLDER).stream()
+        .filter(name -> name.endsWith(".snapshot"))
+        .forEach(name -> disk.delete(FOLDER + "/" + name));
+    setBaseOffset(0, 72);
+
+    assertCorrupt(() -> log.truncateTo(1));
+  }
+
+  @Test
   void failedReadDoesNotPreventAppendsOrOtherReads() {
     write(true);
     setBaseOffset(1, 72);
