@@ -44,6 +44,8 @@ final class LongCuts {
     // Whoever has lost promises with its disk counts in no election: all others may be needed.
     world.until(
         () -> "no disk lacks anything: " + world.diskLacks(), WITHIN_MS, world::allDisksWhole);
+    // A killed process that acknowledged from memory leaves incomplete replicas, too.
+    world.until("all replicas are complete", WITHIN_MS, this::areAllComplete);
     cutSome();
     long untilMs = world.nowMs() + (rng.below(3) == 0 ? rng.between(5, 60) : 5) * 1_000;
     while (world.nowMs() < untilMs) {
@@ -54,6 +56,11 @@ final class LongCuts {
       world.mend(link.one, link.other);
       world.mend(link.other, link.one);
     }
+  }
+
+  private boolean areAllComplete() {
+    return world.nodes().stream()
+        .allMatch(node -> world.isUp(node) && NodeProbe.isComplete(world.sim(node).node()));
   }
 
   boolean happened() {
