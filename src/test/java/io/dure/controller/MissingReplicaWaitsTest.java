@@ -12,7 +12,6 @@ import io.dure.base.NodeId;
 import io.dure.metadata.PartitionImage;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Partition elections in which a replica responds after an unclean stop. */
@@ -21,10 +20,9 @@ class MissingReplicaWaitsTest {
       TestCluster.of(3, ControllerSettings.DEFAULTS.withUncleanRestartWaitMs(10_000));
 
   /** The partitions that broker 3 leads. */
-  private List<PartitionImage> partitions;
+  private final List<PartitionImage> partitions;
 
-  @BeforeEach
-  void createTopic() {
+  MissingReplicaWaitsTest() {
     cluster.create("t", 6, 3);
     partitions =
         cluster.topic("t").partitions().stream()
