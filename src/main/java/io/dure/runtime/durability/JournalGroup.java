@@ -20,7 +20,7 @@ import java.util.zip.CRC32C;
  * @param number see {@link #number}
  * @param needed numbers of the files that logs needed when the group was written
  * @param ends whether the file ends here, and the next one goes on
- * @param memory the memory that held what was not flushed then ({@link io.dure.base.Disk#bootId})
+ * @param bootId the boot in which the group was written. Only earlier releases use it
  * @param blockBytes the bytes that the group takes in its file
  */
 record JournalGroup(
