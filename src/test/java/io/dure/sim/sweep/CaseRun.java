@@ -29,9 +29,9 @@ import java.util.OptionalLong;
  */
 final class CaseRun {
   /** Time for a metadata election, fencing the sound broker, and the partitions' elections. */
-  private static final long BARE_MAJORITY_MS = 4_000;
+  private static final long BARE_MAJORITY_MS = 3_000;
 
-  private static final long POLL_MS = 50;
+  private static final long POLL_MS = 100;
 
   private final Recording recording;
   private final Fault fault;
@@ -46,14 +46,6 @@ final class CaseRun {
       CheckingProducer producer,
       CheckingConsumer consumer,
       Map<NodeId, OptionalLong> checkedAt) {}
-
-  /**
-   * What happened in a case that passed.
-   *
-   * @param waited whether the case ran with the election wait
-   * @param wroteEarly whether the bare majority accepted writes
-   */
-  record Result(boolean waited, boolean wroteEarly) {}
 
   private CaseRun(Recording recording, Fault fault, Trace.Sink sink) {
     this.recording = recording;
@@ -72,15 +64,19 @@ final class CaseRun {
     }
   }
 
-  static Result run(Recording recording, Fault fault, Trace.Sink sink) {
-    return new CaseRun(recording, fault, sink).run();
+  /**
+   * Returns whether the bare majority accepted writes.
+   *
+   * @param waits whether the brokers have the election wait, within which the sound one returns
+   */
+  static boolean run(Recording recording, Fault fault, boolean waits, Trace.Sink sink) {
+    return new CaseRun(recording, fault, sink).run(waits);
   }
 
-  private Result run() {
+  private boolean run(boolean waits) {
     cluster.runForMs(recording.endMs());
     Brokers.ALL.forEach(id -> cluster.attach(id, recording.forkDisk(id, cluster.rng().split())));
     fault.injection().accept(cluster.disk(VICTIM));
-    boolean waits = UndetectableFaults.includes(recording, fault);
     brokers.say(
         "%s: %s, %s the election wait".formatted(VICTIM, fault.name(), waits ? "with" : "without"));
     long waitMs = waits ? NodeSettings.UNCLEAN_RESTART_WAIT_MS : 0;
@@ -92,7 +88,7 @@ final class CaseRun {
     recover();
     checkVictimAsLeader();
     checkAllReplicas();
-    return new Result(waits, wroteEarly);
+    return wroteEarly;
   }
 
   private boolean runBareMajority() {

@@ -59,15 +59,14 @@ final class CheckingConsumer {
     return describing(
         broker,
         () -> {
-          // Backwards and first, so that no earlier read has verified the batch or its predecessor.
+          // Lookups first, and then backwards, so that no earlier read has verified the batch.
+          checkLookups(broker);
           long end = Math.min(ledger.end(), highWatermark(broker).orElse(0));
           for (long offset = end - 1; offset >= 0; offset--) {
             fetch(broker, offset, 1, Isolation.READ_UNCOMMITTED);
           }
           boolean complete = scan(broker, 0) >= ledger.end();
-          boolean committedComplete = scanCommitted(broker);
-          checkLookups(broker);
-          return complete && committedComplete;
+          return scanCommitted(broker) && complete;
         });
   }
 
@@ -96,17 +95,17 @@ final class CheckingConsumer {
 
   /** Reads as a read_committed consumer; returns whether it got all that it may get. */
   private boolean scanCommitted(NodeId broker) {
-    var values = new HashMap<String, String>();
+    var values = new HashMap<String, Optional<String>>();
     long offset = 0;
     while (fetch(broker, offset, FETCH_BYTES, Isolation.READ_COMMITTED).orElse(null)
         instanceof Fetched fetched) {
       for (StoredRecord record : withoutAborted(fetched)) {
-        values.compute(record.key(), (_, _) -> record.value().orElse(null));
+        values.put(record.key(), record.value());
       }
       offset = fetched.next();
     }
     for (StoredRecord record : ledger.records()) {
-      Optional<String> value = Optional.ofNullable(values.get(record.key()));
+      Optional<String> value = values.getOrDefault(record.key(), Optional.empty());
       if (record.offset() < offset && ledger.isLatest(record) && !value.equals(record.value())) {
         throw new Violation("read_committed ends with %s instead of %s".formatted(value, record));
       }

@@ -1,8 +1,11 @@
 package io.dure.sim.sweep;
 
 import io.dure.sim.Trace;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -45,7 +48,10 @@ final class Sweep {
               .map(each ->
                   CompletableFuture.supplyAsync(() -> cases(each, selection, report), executor))
               .toList();
-      List<Runnable> cases = histories.stream().flatMap(each -> each.join().stream()).toList();
+      var cases = new ArrayList<Runnable>();
+      histories.forEach(each -> cases.addAll(each.join()));
+      // Violations in any history show early, and an interrupted sweep is a sample of all of them.
+      Collections.shuffle(cases, new Random(0));
       report.onStart(cases.size());
       cases.stream()
           .map(each -> CompletableFuture.runAsync(each, executor))
@@ -68,11 +74,12 @@ final class Sweep {
   }
 
   private static void runCase(Recording recording, Fault fault, SweepReport report) {
+    boolean waits = UndetectableFaults.includes(recording, fault);
     try {
-      report.onPass(recording.history(), fault, CaseRun.run(recording, fault, Trace.NOBODY));
+      boolean wroteEarly = CaseRun.run(recording, fault, waits, Trace.NOBODY);
+      report.onPass(recording.history(), fault, waits, wroteEarly);
     } catch (RuntimeException | AssertionError e) {
-      report.onFailure(
-          recording.history(), fault, UndetectableFaults.includes(recording, fault), e);
+      report.onFailure(recording.history(), fault, waits, e);
     }
   }
 }

@@ -90,7 +90,8 @@ public final class SweepMain {
         out.println("There is no case " + name);
         return 2;
       }
-      CaseRun.run(recording.orElseThrow(), fault.get(), out::println);
+      boolean waits = UndetectableFaults.includes(recording.orElseThrow(), fault.get());
+      CaseRun.run(recording.orElseThrow(), fault.get(), waits, out::println);
     } catch (RuntimeException | AssertionError e) {
       out.println("VIOLATION: " + SweepReport.describe(e));
       if (!(e instanceof Violation)) {

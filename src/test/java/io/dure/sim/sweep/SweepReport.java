@@ -41,14 +41,11 @@ final class SweepReport {
     out.printf("sweep: %,d cases%n", planned);
   }
 
-  synchronized void onPass(History history, Fault fault, CaseRun.Result result) {
-    if (result.waited()) {
-      count(cases, history, WAITED);
-    }
-    if (result.wroteEarly()) {
+  synchronized void onPass(History history, Fault fault, boolean waited, boolean wroteEarly) {
+    if (wroteEarly) {
       count(cases, history, WROTE_EARLY);
     }
-    onDone(history, fault);
+    onDone(history, fault, waited);
   }
 
   synchronized void onFailure(History history, Fault fault, boolean waited, Throwable cause) {
@@ -59,21 +56,21 @@ final class SweepReport {
                 describe(cause),
                 history.name(),
                 fault.name());
-    if (waited) {
-      count(cases, history, WAITED);
-    }
     failures.add(failure);
     out.println(failure);
     count(failed, history, fault.kind().label());
     count(failed, history, TOTAL);
-    onDone(history, fault);
+    onDone(history, fault, waited);
   }
 
   static String describe(Throwable cause) {
     return cause instanceof Violation ? String.valueOf(cause.getMessage()) : cause.toString();
   }
 
-  private void onDone(History history, Fault fault) {
+  private void onDone(History history, Fault fault, boolean waited) {
+    if (waited) {
+      count(cases, history, WAITED);
+    }
     rows.add(history.name());
     count(cases, history, fault.kind().label());
     count(cases, history, TOTAL);

@@ -8,23 +8,19 @@ import java.util.TreeMap;
 /** The topic of a history and what its producers write. */
 enum Workload {
   /** Small batches, which are acknowledged from the journal. */
-  JOURNALED(Map.of()),
+  JOURNALED,
 
   /** Large batches, which bypass the journal and are flushed in the log. */
-  FLUSHED(Map.of("internal.segment.bytes", "1500")),
+  FLUSHED,
 
   /** Batches that are acknowledged from the page cache. */
-  REPLICATED(Map.of("durability", "replicated")),
+  REPLICATED,
 
   /** Committed and aborted transactions, of which one is always open. */
-  TRANSACTIONS(Map.of()),
+  TRANSACTIONS,
 
   /** Overwritten and deleted keys and aborted transactions, which compaction removes. */
-  COMPACTION(
-      Map.of(
-          "cleanup.policy", "compact",
-          "min.cleanable.dirty.ratio", "0.01",
-          "delete.retention.ms", "1000"));
+  COMPACTION;
 
   /** The idempotent producer. */
   private static final long PRODUCER = 10;
@@ -32,24 +28,24 @@ enum Workload {
   private static final long TRANSACTIONAL_PRODUCER = 20;
   private static final int LARGE_VALUE_BYTES = 270;
 
-  private final Map<String, String> configs;
-
-  Workload(Map<String, String> configs) {
-    this.configs = configs;
-  }
-
   /** Segments and index intervals are so small that each log has several of them. */
   Map<String, Optional<String>> topicConfigs() {
     var all = new TreeMap<String, Optional<String>>();
     all.put("internal.segment.bytes", Optional.of("700"));
     all.put("index.interval.bytes", Optional.of("200"));
-    configs.forEach((key, value) -> all.put(key, Optional.of(value)));
+    Map<String, String> own =
+        switch (this) {
+          case JOURNALED, TRANSACTIONS -> Map.of();
+          case FLUSHED -> Map.of("internal.segment.bytes", "1500");
+          case REPLICATED -> Map.of("durability", "replicated");
+          case COMPACTION ->
+              Map.of(
+                  "cleanup.policy", "compact",
+                  "min.cleanable.dirty.ratio", "0.01",
+                  "delete.retention.ms", "1000");
+        };
+    own.forEach((key, value) -> all.put(key, Optional.of(value)));
     return all;
-  }
-
-  /** Whether the journal has a copy of each record until the log is flushed. */
-  boolean isJournaled() {
-    return this != FLUSHED && this != REPLICATED;
   }
 
   /** Writes one round of records. Rounds are numbered from 0. */

@@ -1,0 +1,61 @@
+package io.dure.sim.sweep;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.sim.Trace;
+import io.dure.sim.Violation;
+import io.dure.sim.sweep.History.Ending;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A fixed sample of the sweep; {@code ./dev sim --sweep} runs all cases. */
+class SweepTest {
+  private static final int ONE_IN = 61;
+
+  @Test
+  void sampleHasNoViolation() {
+    var report = new SweepReport(System.out);
+    Sweep.run(new Sweep.Selection("", "", "", ONE_IN), 1, report);
+
+    assertThat(report.failures()).isEmpty();
+    assertThat(report.caseCount()).isGreaterThan(10_000 / ONE_IN);
+  }
+
+  /** Shows that the checks can fail, and that this fault belongs among the undetectable ones. */
+  @Test
+  void rollbackLosesRecordsOnlyWithoutElectionWait() {
+    Recording recording =
+        HistoryRun.record(new History(Workload.JOURNALED, Ending.IDLE), Trace.NOBODY);
+    Fault rollback =
+        Faults.of(recording).stream()
+            .filter(fault -> fault.path().equals(Fault.WHOLE_DISK))
+            .filter(fault -> UndetectableFaults.includes(recording, fault))
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(CaseRun.run(recording, rollback, true, Trace.NOBODY)).isFalse();
+    assertThatThrownBy(() -> CaseRun.run(recording, rollback, false, Trace.NOBODY))
+        .isInstanceOf(Violation.class)
+        .hasMessageContaining("acknowledged records are lost");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--case flushed-killed:delete:t-0, 0",
+    "--case flushed-killed:delete:missing, 2",
+    "--history missing, 2",
+    "--sample 0, 2",
+    "--history, 2"
+  })
+  void commandReturnsStatus(String arguments, int status) {
+    var out = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+
+    assertThat(SweepMain.run(List.of(arguments.split(" ")), out)).isEqualTo(status);
+  }
+}
