@@ -29,9 +29,9 @@ class CorruptMetadataLogTest {
           .startAll();
   private final SimClient client = new SimClient(cluster);
 
-  /** The positions are those of the base offset, the epoch and the CRC of a batch. */
+  /** The positions are those of the epoch and the CRC of a batch, which a start does not read. */
   @ParameterizedTest
-  @ValueSource(ints = {7, 15, 20})
+  @ValueSource(ints = {15, 20})
   void leaderSendsSnapshotInsteadOfCorruptRecords(int positionInBatch) {
     client.awaitServing();
     cluster.stop(LAGGING);
