@@ -3,6 +3,8 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -95,14 +98,14 @@ class DiskFaultSequencesIT {
       createTopic(cluster, 30, 3);
       restart(cluster, DAMAGED);
       produce(cluster, 1);
-      int beforeLaterEpochs = ReplicaFiles.lastWrittenSector(states);
+      int nextSector = ReplicaFiles.lastWrittenSector(states) + 1;
       restart(cluster, INTACT);
       stop(cluster, STALE);
       produce(cluster, 1);
       cluster.broker(INTACT).kill();
       stop(cluster, DAMAGED);
 
-      ReplicaFiles.zeroSector(states, beforeLaterEpochs);
+      ReplicaFiles.zeroSector(states, nextSector);
 
       restartInWorstOrder(cluster);
       assertNothingIsLost(cluster);
@@ -122,11 +125,17 @@ class DiskFaultSequencesIT {
       awaitInSync(cluster, 3);
       produce(cluster, 20);
       Thread.sleep(DURABLE_END_STORED);
+      PartitionId id = firstPartition(cluster);
       cluster.close();
+      int joined = ReplicaFiles.storedState(cluster.data(DAMAGED), id).joinedEpoch();
       cluster.broker(INTACT).restart();
       cluster.broker(DAMAGED).restart();
-      awaitInSync(cluster, 2);
-      cluster.close();
+      await("a later epoch is joined")
+          .pollInterval(Duration.ofMillis(10))
+          .atMost(PATIENCE)
+          .until(() -> ReplicaFiles.storedState(cluster.data(DAMAGED), id).joinedEpoch() > joined);
+      cluster.broker(DAMAGED).kill();
+      cluster.broker(INTACT).kill();
 
       ReplicaFiles.delete(partition);
       Files.move(backup, partition);
@@ -199,6 +208,14 @@ class DiskFaultSequencesIT {
   private static List<TopicPartitionInfo> describe(Admin admin) throws Exception {
     var topics = admin.describeTopics(List.of(TOPIC)).allTopicNames();
     return topics.get(5, TimeUnit.SECONDS).get(TOPIC).partitions();
+  }
+
+  private static PartitionId firstPartition(ClusterFork cluster) throws Exception {
+    try (Admin admin = cluster.admin()) {
+      var id = admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).topicId();
+      var uuid = new UUID(id.getMostSignificantBits(), id.getLeastSignificantBits());
+      return new PartitionId(new TopicId(uuid), 0);
+    }
   }
 
   /** Appends so many batches of one record to every partition. */

@@ -1,5 +1,12 @@
 package io.dure.it;
 
+import io.dure.base.PartitionId;
+import io.dure.replication.ReplicaState;
+import io.dure.runtime.loop.ManualFlushes;
+import io.dure.runtime.storage.ReplicaStates;
+import io.dure.sim.DiskCopy;
+import io.dure.sim.SimDisk;
+import io.dure.sim.SimRng;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -9,6 +16,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -121,6 +130,19 @@ final class ReplicaFiles {
       last--;
     }
     return last / SECTOR_BYTES;
+  }
+
+  /** Reads a replica's state from a copy of the files, so the broker may be running. */
+  static ReplicaState storedState(Path data, PartitionId partition) throws IOException {
+    var files = new TreeMap<String, byte[]>();
+    for (String name : List.of("replica-states", "replica-states.copy")) {
+      if (Files.exists(data.resolve(name))) {
+        files.put(name, Files.readAllBytes(data.resolve(name)));
+      }
+    }
+    var disk = new SimDisk(new SimRng(0));
+    disk.restore(new DiskCopy(files, new TreeSet<>(List.of(""))));
+    return ReplicaStates.open(disk, new ManualFlushes()).of(partition);
   }
 
   static void zeroSector(Path file, int sector) throws IOException {
