@@ -46,14 +46,22 @@ final class TimeLookup {
   }
 
   private Optional<TimedOffset> firstIn(Segment segment, long timestampMs, long endExclusive) {
-    long from = Math.max(start, segment.offsetBefore(timestampMs, settings));
-    BatchCursor cursor = cursor(segment, from);
+    long indexed = segment.offsetBefore(timestampMs, settings);
+    BatchCursor cursor = cursor(segment, Math.max(start, indexed));
     while (next(cursor, segment) && cursor.baseOffset() < endExclusive) {
-      if (cursor.maxTimestamp() >= timestampMs && cursor.endOffset() > start && !isEmpty(cursor)) {
+      boolean matches = cursor.maxTimestamp() >= timestampMs;
+      if (matches && indexed > segment.base() && cursor.baseOffset() <= indexed) {
+        // The time index has no checksum. The lookup is repeated with a rebuilt index.
+        throw BatchCursor.corrupt(
+            segment.file(), cursor.position(), "the timestamp contradicts the time index");
+      }
+      if (matches && cursor.endOffset() > start && !isEmpty(cursor)) {
         Optional<TimedOffset> found = firstOf(segment.file(), cursor, timestampMs);
         if (found.isPresent()) {
           return found;
         }
+      } else {
+        cursor.verifyIfNearStart(); // a changed timestamp or record count would hide the batch
       }
     }
     return Optional.empty();

@@ -27,7 +27,11 @@ public final class BatchCursor {
   /** After a batch of this size, a read for each header is cheaper than copying the records. */
   private static final int LARGE_BATCH_BYTES = 4096;
 
+  /** See {@link #verifyIfNearStart}. */
+  private static final int NEAR_START_BYTES = 1 << 20;
+
   private final DiskFile file;
+  private final long start;
   private final long limit;
   private ByteBuffer chunk = ByteBuffer.allocate(0);
   private long chunkStart;
@@ -41,6 +45,7 @@ public final class BatchCursor {
    */
   public BatchCursor(DiskFile file, long start, long limit, long baseOffset) {
     this.file = file;
+    this.start = start;
     this.limit = limit;
     this.position = start;
     this.next = start;
@@ -190,6 +195,16 @@ public final class BatchCursor {
     }
     if (!matches) {
       demand("the checksum of the batch at offset " + baseOffset() + " does not match");
+    }
+  }
+
+  /**
+   * As {@link #verify}, within a bounded distance from where the cursor started. A search by time
+   * that starts at an index entry goes further only if the timestamps are out of order.
+   */
+  public void verifyIfNearStart() {
+    if (position - start < NEAR_START_BYTES) {
+      verify();
     }
   }
 

@@ -30,14 +30,23 @@ record Indexes(OffsetIndex offsets, TimeIndex times) {
 
   /**
    * The largest timestamp of the batches that end at or before {@code endOffset}. Reads all headers
-   * after the last time index entry.
+   * after the last time index entry, and verifies that entry against its batch.
    */
   TimedOffset largestBelow(long endOffset, DiskFile batches, int sizeBytes) {
     TimedOffset best = times.lastBelow(endOffset);
     BatchCursor cursor =
         offsets.cursorBefore(best.timestampMs() < 0 ? -1 : best.offset(), batches, sizeBytes);
-    while (cursor.next() && cursor.endOffset() <= endOffset) {
-      if (cursor.maxTimestamp() > best.timestampMs()) {
+    if (best.timestampMs() >= 0) {
+      cursor.seek(best.offset());
+      if (cursor.endOffset() - 1 != best.offset() || cursor.maxTimestamp() != best.timestampMs()) {
+        throw BatchCursor.corrupt(
+            batches, cursor.position(), "the timestamp contradicts the time index");
+      }
+      cursor.verifyIfNearStart();
+    }
+    while (cursor.next() && cursor.baseOffset() < endOffset) {
+      cursor.verifyIfNearStart();
+      if (cursor.endOffset() <= endOffset && cursor.maxTimestamp() > best.timestampMs()) {
         best = new TimedOffset(cursor.endOffset() - 1, cursor.maxTimestamp());
       }
     }
