@@ -69,6 +69,11 @@ record ElectionResult(NodeId leader, VotingSet votingSet) {
     Set<NodeId> voters = new LinkedHashSet<>(partition.replicas());
     partition.earlier().forEach(set -> voters.addAll(set.replicas()));
     NodeId leader = responses.furthest(order.apply(List.copyOf(voters))).orElseThrow();
+    return ledBy(leader, partition);
+  }
+
+  /** The result with this voter as the leader, and the newest voting set that contains it. */
+  static ElectionResult ledBy(NodeId leader, PartitionImage partition) {
     return new ElectionResult(leader, newestSetOf(leader, partition));
   }
 

@@ -177,6 +177,31 @@ final class PartitionElection {
     return rest.isEnough() ? rest : all;
   }
 
+  /**
+   * A voter that may have lost its newest records, but is still ahead of all complete replicas,
+   * while these are only enough with an unverified one. What it holds beyond them may be committed.
+   * It can lead safely, because its joined epoch and its end describe its log truthfully.
+   */
+  Optional<NodeId> furthestWithLostTail(ControllerContext context, PartitionImage image) {
+    Map<NodeId, Assurance> assurances = assurances(context, image);
+    if (!assurances.containsValue(Assurance.INCOMPLETE)) {
+      return Optional.empty();
+    }
+    boolean reliesOnUnverified =
+        verifiedBallot(context, image).answers().keySet().stream()
+            .anyMatch(node -> assurances.get(node) == Assurance.UNVERIFIED);
+    return standings(context, image).entrySet().stream()
+        .filter(each -> image.votingSets().stream().anyMatch(set -> set.contains(each.getKey())))
+        .max(
+            Map.Entry.<NodeId, FenceResponses.FenceResponse>comparingByValue(
+                    FenceResponses.FenceResponse.MOST_HELD)
+                .thenComparing(each -> each.getValue().isComplete())
+                .thenComparing(Map.Entry::getKey))
+        .filter(each -> !each.getValue().isComplete() && each.getValue().lastJoined() >= 0)
+        .filter(_ -> reliesOnUnverified)
+        .map(Map.Entry::getKey);
+  }
+
   /** Live members that have not answered yet. */
   List<NodeId> unheard(ControllerContext context, PartitionImage image) {
     return image.members().stream()

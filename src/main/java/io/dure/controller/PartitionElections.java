@@ -507,7 +507,10 @@ final class PartitionElections {
       return false;
     }
     ElectionResult electionResult;
-    if (partitionElection.isPlanned()) {
+    Optional<NodeId> furthest = partitionElection.furthestWithLostTail(context, partition);
+    if (furthest.isPresent()) {
+      electionResult = ElectionResult.ledBy(furthest.get(), partition);
+    } else if (partitionElection.isPlanned()) {
       VotingSet wanted = VotingSetChanges.wanted(context, partition);
       List<NodeId> candidates = candidates(partitionElection, partition, wanted);
       FenceResponses verified = partitionElection.verifiedBallot(context, partition);

@@ -45,6 +45,31 @@ class SweepTest {
         .hasMessageContaining("acknowledged records are lost");
   }
 
+  @Test
+  void replicaWithLostTailLeadsIfUnverifiedMajorityIsBehind() {
+    assertNoViolation(new Sweep.Selection("replicated-killed", Fault.WHOLE_DISK, "restore", 1));
+  }
+
+  @Test
+  void flippedTimeIndexCausesNoWrongLookup() {
+    assertNoViolation(new Sweep.Selection("flushed-killed", ".timeindex", "flip", 1));
+  }
+
+  @Test
+  void flippedSegmentCausesNoWrongLookup() {
+    assertNoViolation(
+        new Sweep.Selection("flushed-idle", "t-1/00000000000000000006.log", "flip", 1));
+  }
+
+  private static void assertNoViolation(Sweep.Selection selection) {
+    var report = new SweepReport(System.out);
+
+    Sweep.run(selection, 1, report);
+
+    assertThat(report.failures()).isEmpty();
+    assertThat(report.caseCount()).isPositive();
+  }
+
   @ParameterizedTest
   @CsvSource({
     "--case flushed-killed:delete:t-0, 0",
