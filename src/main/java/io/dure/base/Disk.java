@@ -34,6 +34,12 @@ public interface Disk {
   boolean exists(String name);
 
   /**
+   * When an existing file or its attributes were last changed, in nanoseconds since 1970. Programs
+   * cannot set this time, so a copy of a file never has that of the original.
+   */
+  long changeTimeNs(String name);
+
+  /**
    * Names of files and folders directly in {@code folder}, without the folder, sorted; empty if it
    * does not exist.
    */

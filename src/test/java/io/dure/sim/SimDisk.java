@@ -369,6 +369,12 @@ public final class SimDisk implements Disk {
     return files.containsKey(name) || folders.contains(name);
   }
 
+  /** Models only that a restored file has a later time than its original. */
+  @Override
+  public long changeTimeNs(String name) {
+    return inode(name).isRestored() ? 1 : 0;
+  }
+
   @Override
   public List<String> list(String folder) {
     var names = new TreeSet<String>();

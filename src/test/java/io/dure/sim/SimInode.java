@@ -30,6 +30,9 @@ final class SimInode {
   /** Positions that were read since this object was created. */
   private final BitSet read = new BitSet();
 
+  /** Whether the file was restored from a copy instead of being written by a process. */
+  private boolean restored;
+
   SimInode() {}
 
   /** A file with these bytes, all of them durable. */
@@ -38,6 +41,11 @@ final class SimInode {
     flushed = bytes.clone();
     size = bytes.length;
     flushedSize = bytes.length;
+    restored = true;
+  }
+
+  boolean isRestored() {
+    return restored;
   }
 
   /** Returns an independent file in the same state. */
@@ -45,6 +53,7 @@ final class SimInode {
     var fork = new SimInode();
     fork.written = written.clone();
     fork.size = size;
+    fork.restored = restored;
     fork.flushed = flushed.clone();
     fork.flushedSize = flushedSize;
     fork.dirty.or(dirty);

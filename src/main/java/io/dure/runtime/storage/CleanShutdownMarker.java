@@ -10,25 +10,31 @@ import java.util.zip.CRC32C;
 /**
  * The file {@code clean-shutdown}: written as the last step of an orderly shutdown, and removed by
  * the next start. Earlier releases leave it in place, but every process rewrites {@code
- * replica-states}, so the marker is valid only while that file is unchanged. All methods block.
+ * replica-states}, so the marker is valid only while that file is unchanged. That includes its
+ * change time: a restored copy of a directory may have been followed by other processes, so its
+ * stop does not count as clean. All methods block.
  *
  * @param process the process that closed the data directory
  * @param statesBytes length of {@code replica-states} at that time
  * @param statesChecksum CRC-32C of that file
+ * @param statesChangeTimeNs see {@link Disk#changeTimeNs}
  */
-record CleanShutdownMarker(UUID process, long statesBytes, int statesChecksum) {
+record CleanShutdownMarker(
+    UUID process, long statesBytes, int statesChecksum, long statesChangeTimeNs) {
   static final String FILE = "clean-shutdown";
 
   private static final int VERSION = 1;
-  private static final int BYTES = 36;
+  private static final int BYTES = 44;
 
-  static CleanShutdownMarker of(UUID process, ByteBuffer states) {
-    return new CleanShutdownMarker(process, states.remaining(), checksum(states));
+  static CleanShutdownMarker of(UUID process, Disk disk) {
+    ByteBuffer states = AppendFile.contents(disk, StateFile.NAME);
+    return new CleanShutdownMarker(
+        process, states.remaining(), checksum(states), disk.changeTimeNs(StateFile.NAME));
   }
 
-  /** Whether {@code states} is the content of {@code replica-states} that the process left. */
-  boolean matches(ByteBuffer states) {
-    return equals(of(process, states));
+  /** Whether {@code replica-states} is the very file that the process left. */
+  boolean matches(Disk disk) {
+    return disk.exists(StateFile.NAME) && equals(of(process, disk));
   }
 
   /** Empty if the file is missing, torn or damaged. */
@@ -40,14 +46,15 @@ record CleanShutdownMarker(UUID process, long statesBytes, int statesChecksum) {
       return Optional.empty();
     }
     UUID process = new UUID(bytes.getLong(), bytes.getLong());
-    return Optional.of(new CleanShutdownMarker(process, bytes.getLong(), bytes.getInt()));
+    return Optional.of(
+        new CleanShutdownMarker(process, bytes.getLong(), bytes.getInt(), bytes.getLong()));
   }
 
   /** Returns when the marker is durable. */
   void write(Disk disk) {
     ByteBuffer bytes = ByteBuffer.allocate(BYTES).putInt(VERSION);
     bytes.putLong(process.getMostSignificantBits()).putLong(process.getLeastSignificantBits());
-    bytes.putLong(statesBytes).putInt(statesChecksum);
+    bytes.putLong(statesBytes).putInt(statesChecksum).putLong(statesChangeTimeNs);
     bytes.putInt(checksum(bytes.slice(0, BYTES - 4)));
     try (DiskFile file = disk.open(FILE)) {
       file.write(0, bytes.flip());

@@ -26,11 +26,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A data folder on a real file system. File names cannot lead out of it, and a lock file keeps
@@ -205,6 +207,16 @@ public final class FileDisk implements Disk, AutoCloseable {
       // Other methods report a failure as "does not exist", or are slow for missing files.
       return path.getFileSystem().provider().readAttributesIfExists(path, BasicFileAttributes.class)
           != null;
+    } catch (IOException refused) {
+      throw failed("look at", path, refused);
+    }
+  }
+
+  @Override
+  public long changeTimeNs(String name) {
+    Path path = resolve(name);
+    try {
+      return ((FileTime) Files.getAttribute(path, "unix:ctime")).to(TimeUnit.NANOSECONDS);
     } catch (IOException refused) {
       throw failed("look at", path, refused);
     }

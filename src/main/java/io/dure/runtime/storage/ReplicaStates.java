@@ -231,8 +231,7 @@ public final class ReplicaStates {
 
   private void writeMarker() {
     if (logsFlushed) {
-      process.ifPresent(
-          id -> CleanShutdownMarker.of(id, AppendFile.contents(disk, StateFile.NAME)).write(disk));
+      process.ifPresent(id -> CleanShutdownMarker.of(id, disk).write(disk));
     }
   }
 }

@@ -30,8 +30,7 @@ record StateRecovery(StateTable table, StateFile file, boolean stoppedCleanly) {
     boolean lostAll = found.entries().isEmpty() && disk.exists(PartitionFolders.METADATA);
     boolean lostEnd = marker.filter(it -> !table.reachesEndOf(it.process())).isPresent();
     boolean damaged = found.damaged() || lostAll || lostEnd;
-    boolean closedInOrder =
-        marker.filter(it -> it.matches(AppendFile.contents(disk, StateFile.NAME))).isPresent();
+    boolean closedInOrder = marker.filter(it -> it.matches(disk)).isPresent();
     boolean stoppedCleanly = !damaged && (closedInOrder || found.entries().isEmpty());
     if (damaged) {
       LOG.error(

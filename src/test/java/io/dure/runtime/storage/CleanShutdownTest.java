@@ -52,6 +52,14 @@ class CleanShutdownTest {
   }
 
   @Test
+  void restoredCopyOfCleanDirectoryIsUnclean() {
+    stop(start());
+    disk.restore(disk.copy());
+
+    assertThat(start().stoppedCleanly()).isFalse();
+  }
+
+  @Test
   void offlineToolInvalidatesMarker() {
     stop(start());
     ReplicaStates.open(disk, flushes).close();
