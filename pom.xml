@@ -34,6 +34,7 @@
     <errorprone.taste>-Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:BoxingComparator:OFF -Xep:StringSplitter:OFF -Xep:LongDoubleConversion:OFF -Xep:EnumOrdinal:OFF</errorprone.taste>
     <!-- How many seeds each simulation test runs; ./dev sim runs as many as it is told. -->
     <sim.seeds>200</sim.seeds>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
 
   <dependencyManagement>
@@ -249,7 +250,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Short-lived: the cheapest compiler and collector start fastest. -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx1500m --enable-native-access=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
+          <argLine>-XX:+UseSerialGC ${test.jit} -Xmx1500m --enable-native-access=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
           <systemPropertyVariables>
             <sim.seeds>${sim.seeds}</sim.seeds>
           </systemPropertyVariables>
