@@ -16,7 +16,7 @@ import java.util.Set;
  * directory is outdated. Otherwise it starts after {@value #GRACE_MS} ms, but if {@code --cluster}
  * or {@code --join} name other brokers, not before a member of the cluster has responded. A timeout
  * cannot replace that response, as an unreachable cluster may be running. Addresses that are only
- * remembered do not block the start: they may belong to brokers that are lost for good.
+ * remembered do not block the start: they may belong to brokers that are permanently lost.
  *
  * <p>Confined to the main thread.
  */

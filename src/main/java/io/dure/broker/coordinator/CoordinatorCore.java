@@ -34,9 +34,9 @@ public interface CoordinatorCore<C, A> {
   }
 
   /**
-   * True for an answer that fences a client or fails its operation for good. A replaced coordinator
-   * would reject every client that its successor has admitted, so the host confirms the leadership
-   * before it sends such an answer.
+   * True for a response that fences a client or fails its operation permanently. A replaced
+   * coordinator would reject every client that its successor has admitted, so the host confirms the
+   * leadership before it sends such an answer.
    */
   default boolean rejectsClient(A answer) {
     return false;

@@ -39,7 +39,7 @@ record JournalGroup(
 
   static final int MOST_FILES = 8;
 
-  /** Checksum, size, needed files, flag, number of entries, length of the memory's name. */
+  /** Checksum, size, needed files, flag, number of entries, length of the boot id. */
   private static final int HEAD_BYTES = 15 + 4 * MOST_FILES;
 
   private static final int ENTRY_BYTES = 40;

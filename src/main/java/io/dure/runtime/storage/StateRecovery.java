@@ -53,8 +53,8 @@ record StateRecovery(StateTable table, StateFile file, boolean stoppedCleanly) {
         table.apply(new StateEntry.Quorum(QuorumState.INITIAL));
       } else if (settings.voters().contains(settings.self())) {
         LOG.warn(
-            "this data folder is empty, but node {} is a voter of a cluster: it counts for nothing"
-                + " until it has copied everything",
+            "this data directory is empty, but node {} is a voter of a cluster: it cannot vote"
+                + " until it has caught up",
             settings.self().value());
         table.allIncomplete().forEach(table::apply);
       }
