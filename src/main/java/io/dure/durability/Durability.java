@@ -95,6 +95,7 @@ public final class Durability {
       case DurabilityEvent.Tick e -> onTick(e);
       case DurabilityEvent.FlushDue _ -> expediteFlush();
       case DurabilityEvent.Flushed e -> onFlushed(e);
+      case DurabilityEvent.ReadyToFlush _ -> flushIfDue();
       case DurabilityEvent.JournalWritten e -> onJournalWritten(e);
       case DurabilityEvent.MarkWritten e -> onMarkWritten(e.mode());
       case DurabilityEvent.MarkRemoved _ -> leaveMark();
@@ -279,9 +280,6 @@ public final class Durability {
 
   private void onFlushed(DurabilityEvent.Flushed flush) {
     schedule.onFinished();
-    if (schedule.isDue()) {
-      awaitTurnEnd();
-    }
     if (flush.generation() != generation) {
       return; // its records may be truncated, and a flush of the new generation follows
     }

@@ -67,6 +67,11 @@ public sealed interface DurabilityEvent {
   record Flushed(long generation, long end, int newestFile) implements DurabilityEvent {}
 
   /**
+   * Follows {@code Flushed}, after the host has run the work that needs a pause between flushes.
+   */
+  record ReadyToFlush() implements DurabilityEvent {}
+
+  /**
    * Responds to {@link DurabilityEffect.WriteJournal}.
    *
    * @param file the number of the file that holds the entry; empty if the journal rejected it

@@ -79,7 +79,14 @@ class DurabilityTest {
   }
 
   private List<DurabilityEffect> flushedTo(long flushedEnd) {
-    return step(new DurabilityEvent.Flushed(generation, flushedEnd, conditions.newestFile()));
+    return flushedTo(generation, flushedEnd);
+  }
+
+  private List<DurabilityEffect> flushedTo(long flushedGeneration, long flushedEnd) {
+    List<DurabilityEffect> effects =
+        step(new DurabilityEvent.Flushed(flushedGeneration, flushedEnd, conditions.newestFile()));
+    effects.addAll(step(new DurabilityEvent.ReadyToFlush()));
+    return effects;
   }
 
   private List<DurabilityEffect> journaled(long entryEnd) {
@@ -127,7 +134,7 @@ class DurabilityTest {
     append();
     truncate(0);
 
-    assertThat(step(new DurabilityEvent.Flushed(0, 1, 1))).containsExactly(new Flush());
+    assertThat(flushedTo(0, 1)).containsExactly(new Flush());
   }
 
   // ---- the journal ----

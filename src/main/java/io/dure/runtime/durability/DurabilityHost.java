@@ -258,6 +258,7 @@ public final class DurabilityHost implements JournaledLogs.Log {
     List<Runnable> waiting = afterFlush;
     afterFlush = List.of();
     waiting.forEach(this::whenNotFlushing);
+    on(new DurabilityEvent.ReadyToFlush());
   }
 
   private void onFlushFailed(DiskException why) {
