@@ -12,17 +12,20 @@ import io.dure.runtime.storage.FileDisk;
 import io.dure.wire.PeerHello;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -190,8 +193,18 @@ class StartRefusedIT {
   @Test
   void aMemberThatIsThereTwice() throws Exception {
     int second = cluster.join(home);
-    Path twin = folder.resolve("twin");
-    copy(home.resolve("node2"), twin);
+    // A new broker converts replica-states, so a temporary file may vanish during the copy.
+    Path twin =
+        Awaitility.await()
+            .ignoreExceptionsMatching(
+                e -> e instanceof NoSuchFileException || e instanceof UncheckedIOException)
+            .until(
+                () -> {
+                  Path target = Files.createTempDirectory(folder, "copy").resolve("twin");
+                  copy(home.resolve("node2"), target);
+                  return target;
+                },
+                Files::isDirectory);
     assertThat(refusal(second, twin))
         .contains("node id 2 is used by two nodes", cluster.address(2), "--node", "--data");
     assertThat(cluster.broker(2).stop()).as("goes on until it is stopped").isZero();
