@@ -30,30 +30,30 @@ public final class ExactlyOnceLoad {
   private final Stage stage;
   private final Findings findings;
   private final Brokers brokers;
-  private final int inputs;
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final List<String> refusals = new CopyOnWriteArrayList<>();
   private final List<String> said = new CopyOnWriteArrayList<>();
   private final Thread feed;
+  private volatile boolean stopped;
+  private volatile int inputs;
 
-  /** Creates the topics and starts to send {@code inputs} records, 500 a second. */
-  public ExactlyOnceLoad(Stage stage, Brokers brokers, int inputs) throws Exception {
+  /** Creates the topics and starts to send up to {@code maxInputs} records, 500 a second. */
+  public ExactlyOnceLoad(Stage stage, Brokers brokers, int maxInputs) throws Exception {
     this.stage = stage;
     this.findings = stage.findings();
     this.brokers = brokers;
-    this.inputs = inputs;
     try (Admin admin = Clients.admin(brokers.bootstrap())) {
       Clients.create(admin, PARTITIONS, Processor.IN, Processor.OUT);
     }
     KafkaProducer<String, String> producer =
         stage.own(Clients.producer(brokers.bootstrap(), Map.of()));
-    this.feed = new Thread(() -> feed(producer), "feed");
+    this.feed = new Thread(() -> feed(producer, maxInputs), "feed");
     feed.setDaemon(true);
     feed.start();
   }
 
-  private void feed(KafkaProducer<String, String> producer) {
-    for (int i = 0; i < inputs; i++) {
+  private void feed(KafkaProducer<String, String> producer, int maxInputs) {
+    for (int i = 0; i < maxInputs && !stopped; i++) {
       producer.send(
           new ProducerRecord<>(Processor.IN, "k" + i, "v" + i),
           (_, e) -> {
@@ -63,6 +63,7 @@ public final class ExactlyOnceLoad {
               refusals.add(e.toString());
             }
           });
+      inputs = i + 1;
       if (i % PER_TURN == 0) {
         try {
           Thread.sleep(TURN_MS);
@@ -103,6 +104,13 @@ public final class ExactlyOnceLoad {
 
   public boolean isSending() {
     return feed.isAlive();
+  }
+
+  /** Sends no further inputs, and returns the number that were sent. */
+  public int stopSending() throws InterruptedException {
+    stopped = true;
+    feed.join();
+    return inputs;
   }
 
   /** Waits until all is there, and claims that each input is, once. */

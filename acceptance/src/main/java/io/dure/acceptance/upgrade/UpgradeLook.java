@@ -25,7 +25,9 @@ import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
  * converted data, which the last release must reject.
  */
 public final class UpgradeLook implements Look {
-  private static final int INPUTS = 45_000;
+  /** Enough for 20 minutes; the load is stopped when the last broker has been replaced. */
+  private static final int MAX_INPUTS = 600_000;
+
   private static final Duration AT_MOST = Duration.ofSeconds(150);
 
   @Override
@@ -47,7 +49,7 @@ public final class UpgradeLook implements Look {
       throw new IllegalStateException("there is no released Dure in " + released);
     }
     Brokers brokers = stage.brokersOf(released);
-    var load = new ExactlyOnceLoad(stage, brokers, INPUTS);
+    var load = new ExactlyOnceLoad(stage, brokers, MAX_INPUTS);
     for (String protocol : List.of("classic", "consumer")) {
       load.processor(protocol, "tx-" + protocol, protocol);
       load.awaitRuns(protocol, AT_MOST);
@@ -61,11 +63,12 @@ public final class UpgradeLook implements Look {
     raiseStorageVersion(brokers, findings);
     restartConverted(brokers, released, current, findings);
     findings.claim(load.isSending(), "the load lasted until the end", "it ended before");
+    int inputs = load.stopSending();
 
     load.check(AT_MOST);
     List<String> failed = load.said().stream().filter(line -> !line.endsWith(": runs")).toList();
     findings.claim(failed.isEmpty(), "no client saw an error", failed.toString());
-    findings.summary("%,d inputs, each seen downstream once; 9 brokers replaced", INPUTS);
+    findings.summary("%,d inputs, each seen downstream once; 9 brokers replaced", inputs);
   }
 
   private static void raiseStorageVersion(Brokers brokers, Findings findings) throws Exception {
