@@ -96,10 +96,14 @@ class UncleanRestartWaitTest {
     assertThat(client.controller().image().topic("later")).isPresent();
   }
 
-  /** The broker is back too briefly to catch up, although the image still lists it as in sync. */
-  @Test
-  void replicaThatWasJustFrozenIsNoWitness() {
-    start(3, 3, WAIT_MS);
+  /**
+   * The broker is back too briefly to catch up, although the image still lists it as in sync. With
+   * three brokers the metadata quorum waits; with five, only the partition's election does.
+   */
+  @ParameterizedTest
+  @ValueSource(ints = {3, 5})
+  void replicaThatWasJustFrozenIsNoWitness(int brokers) {
+    start(brokers, 3, WAIT_MS);
     DiskCopy copy = cluster.disk(damaged).copyWithUnflushed();
     cluster.cut(stale, sound);
     cluster.cut(stale, damaged);
