@@ -13,6 +13,7 @@ import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.Loggers;
 import io.dure.group.GroupSettings;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.Partitions;
 import io.dure.security.Authorizer;
@@ -52,6 +53,7 @@ public record BrokerServices(
     JoinTokens joinTokens,
     CertificateAuthorities authorities,
     QuotaWindow quotaWindow,
+    MemoryAccounts memory,
     Clock clock,
     Rng rng,
     Loop home,

@@ -22,6 +22,7 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.CoordinatorListeners;
@@ -122,6 +123,7 @@ public final class Node {
               new ByteBudget(LoopContext.TAIL_BYTES),
               replicationThrottle,
               diskSpace,
+              environment.memory(),
               environment.fatal()));
     }
     this.metadata =
@@ -171,6 +173,11 @@ public final class Node {
         journal,
         new JournalLimits(settings.journal().leastAppends(), settings.journal().entryBytes()),
         new JournaledLogs(environment.clock()::nowMs, journal::newest, journal::wanted));
+  }
+
+  /** The use of the heap on this node. */
+  public MemoryAccounts memory() {
+    return environment.memory();
   }
 
   /** Starts the node. */

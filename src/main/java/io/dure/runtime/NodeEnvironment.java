@@ -6,6 +6,7 @@ import io.dure.base.Rng;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.Outbox;
 import java.util.List;
 
@@ -25,6 +26,7 @@ public record NodeEnvironment(
     FlushQueue flushes,
     FlushQueue backgroundTasks,
     Outbox outbox,
+    MemoryAccounts memory,
     FatalHandler fatal) {
   public NodeEnvironment {
     loops = List.copyOf(loops);

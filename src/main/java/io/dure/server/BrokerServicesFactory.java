@@ -56,6 +56,7 @@ final class BrokerServicesFactory {
         joinTokens,
         authorities,
         QuotaServerSettings.window(config),
+        node.memory(),
         clock,
         rng,
         home,

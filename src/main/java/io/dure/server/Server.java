@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
@@ -17,6 +18,7 @@ import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.wire.PeerHello;
@@ -73,6 +75,7 @@ final class Server {
   private final ConnectionLimit connectionLimit = ConnectionLimit.ofThisProcess();
   private final BlockingQueue<Task> tasks = new LinkedBlockingQueue<>(TASKS);
 
+  private final MemoryAccounts memory;
   private final FileDisk disk;
   private final ServerSecurity security;
   private final ServerListeners listeners;
@@ -104,6 +107,7 @@ final class Server {
   Server(Config config, Consumer<String> announce) throws ConfigException, InterruptedException {
     this.config = config;
     this.announce = announce;
+    memory = new MemoryAccounts(MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()));
     disk = FileDisk.open(Path.of(config.get(Settings.LOG_DIRS)));
     DivergedMarker.rejectIfPresent(disk, disk.root().toString());
     security = ServerSecurity.open(config, disk, clock);
@@ -259,6 +263,7 @@ final class Server {
             threads.flusher(),
             threads.chores(),
             peers,
+            memory,
             fatalErrors);
     Node fresh = NodeFactory.make(config, identity, environment);
     peerEvents.onOpened(fresh);

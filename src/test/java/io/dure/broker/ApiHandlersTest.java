@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
@@ -10,6 +11,7 @@ import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeVolume;
 import io.dure.broker.request.JoinTokens;
 import io.dure.group.GroupSettings;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.Apis;
 import java.util.List;
@@ -45,6 +47,7 @@ class ApiHandlersTest {
                 JoinTokens.NONE,
                 CertificateAuthorities.NONE,
                 QuotaWindow.DEFAULT,
+                new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
                 new Clock() {
                   @Override
                   public long nowMs() {

@@ -1,6 +1,7 @@
 package io.dure.broker;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.quota.QuotaWindow;
@@ -18,6 +19,7 @@ import io.dure.broker.request.JoinTokens;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.group.GroupSettings;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.security.Authorizer;
 import io.dure.txn.TxnSettings;
@@ -128,6 +130,7 @@ final class RightsScene {
         JoinTokens.NONE,
         CertificateAuthorities.NONE,
         QuotaWindow.DEFAULT,
+        new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
         clock,
         new FakeRng(),
         cluster.loop,

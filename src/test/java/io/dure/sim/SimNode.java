@@ -3,6 +3,7 @@ package io.dure.sim;
 import io.dure.base.Clock;
 import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.controller.BalanceSettings;
 import io.dure.controller.ControllerSettings;
@@ -13,6 +14,7 @@ import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.FatalHandler;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.MalformedFrame;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
@@ -129,11 +131,20 @@ public final class SimNode {
                 .withUncleanRestartWaitMs(0));
     Outbox outbox = (to, messages) -> wire.send(id, to, frame(messages));
     FatalHandler stop = (reason, _) -> die(reason);
+    var memory = new MemoryAccounts(MemoryBudget.ofHeap(1L << 30));
     node =
         new Node(
             settings,
             new NodeEnvironment(
-                disk, clock, rng, List.copyOf(loops), this::flush, this::flush, outbox, stop),
+                disk,
+                clock,
+                rng,
+                List.copyOf(loops),
+                this::flush,
+                this::flush,
+                outbox,
+                memory,
+                stop),
             pace.quorum(),
             pace.replica(),
             pace.controller());

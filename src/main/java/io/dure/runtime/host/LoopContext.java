@@ -9,6 +9,7 @@ import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.FlushQueue;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerSender;
 import io.dure.runtime.settings.NodeSettings;
@@ -32,6 +33,7 @@ public record LoopContext(
     ByteBudget tailBytes,
     ReplicationThrottle replicationThrottle,
     DiskSpaceGuard diskSpace,
+    MemoryAccounts memory,
     FatalHandler fatal) {
   /** Bound of the newest records that all partitions of a loop keep in memory for followers. */
   public static final long TAIL_BYTES = 48L << 20;

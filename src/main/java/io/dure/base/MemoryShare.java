@@ -1,0 +1,37 @@
+package io.dure.base;
+
+import java.util.Locale;
+
+/** The kinds of data whose size clients determine. Each has a share of the heap. */
+public enum MemoryShare {
+  /** Requests that are being read or processed. */
+  REQUESTS(15),
+  /** Responses that clients have not read yet. */
+  RESPONSES(6),
+  /** The sequence numbers of idempotent and transactional producers, in all partitions. */
+  PRODUCERS(9),
+  /** Consumer groups, their members and their offsets. */
+  GROUPS(30),
+  /** Transactional ids and their transactions. */
+  TRANSACTIONS(4),
+  /** Incremental fetch sessions. */
+  FETCH_SESSIONS(3),
+  /** Topics, configurations, ACLs, users and quotas. */
+  METADATA(12);
+
+  private final int percent;
+
+  MemoryShare(int percent) {
+    this.percent = percent;
+  }
+
+  /** The default size of the share, in percent of the heap. */
+  public int percent() {
+    return percent;
+  }
+
+  /** The name in metrics and messages, such as {@code fetch_sessions}. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
