@@ -1,5 +1,7 @@
 package io.dure.doctor;
 
+import io.dure.base.PrintableText;
+import io.dure.base.ShellWord;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -41,15 +43,13 @@ public record QuotaWait(
         int equals = field.indexOf('=');
         fields.put(
             field.substring(0, equals),
-            // Client ids are free text: control characters must not reach a terminal.
-            URLDecoder.decode(field.substring(equals + 1), StandardCharsets.UTF_8)
-                .replaceAll("\\p{Cntrl}", " "));
+            URLDecoder.decode(field.substring(equals + 1), StandardCharsets.UTF_8));
       }
       Map<String, String> target = new HashMap<>(fields);
       target.keySet().retainAll(List.of("user", "client-id", "ip"));
       return Optional.of(
           new QuotaWait(
-              fields.getOrDefault("client", ""),
+              PrintableText.escape(fields.getOrDefault("client", "")),
               fields.getOrDefault("quota", ""),
               Double.parseDouble(fields.getOrDefault("limit", "")),
               target,
@@ -70,7 +70,7 @@ public record QuotaWait(
     for (String kind : List.of("user", "client-id", "ip")) {
       if (target.containsKey(kind)) {
         String name = target.getOrDefault(kind, "");
-        options.add("--" + kind + " " + (name.isEmpty() ? "'*'" : typed(name)));
+        options.add("--" + kind + " " + (name.isEmpty() ? "'*'" : ShellWord.quote(name)));
       }
     }
     options.add(limit(times * limit));
@@ -93,10 +93,5 @@ public record QuotaWait(
       return bytes / MB + "MB";
     }
     return bytes > 0 && bytes % KB == 0 ? bytes / KB + "KB" : String.valueOf(bytes);
-  }
-
-  /** Returns a name in quotes if a shell would change it. */
-  private static String typed(String name) {
-    return name.matches("[\\w.,:/@%+=-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
   }
 }

@@ -3,6 +3,7 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
+import io.dure.base.PrintableText;
 import io.dure.broker.request.Audit;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ final class AuditFile implements Audit {
   @Override
   public synchronized void note(String who, String what) {
     // Client ids are free text: control characters in them must not start another line.
-    String entry = "%s: %s".formatted(who, what).replaceAll("\\p{Cntrl}", " ");
+    String entry = PrintableText.escape("%s: %s".formatted(who, what));
     log.warn("audit: {}", entry);
     String line = "%s %s\n".formatted(Instant.ofEpochMilli(clock.wallMs()), entry);
     boolean fresh = !disk.exists(NAME);

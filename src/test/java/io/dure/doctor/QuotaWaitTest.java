@@ -33,7 +33,7 @@ class QuotaWaitTest {
     assertThat(options("quota=consumer_byte_rate&limit=512000&user=ann&client-id="))
         .isEqualTo("--user ann --client-id '*' --consume 1000KB");
     assertThat(options("quota=producer_byte_rate&limit=1000001&client-id=it%27s+%1B%5B1m"))
-        .isEqualTo("--client-id 'it'\\''s  [1m' --produce 2000002");
+        .isEqualTo("--client-id $'it\\x27s \\x1b[1m' --produce 2000002");
     assertThat(options("quota=connection_creation_rate&limit=20&ip="))
         .isEqualTo("--ip '*' --connections 40");
     assertThat(options("quota=request_percentage&limit=2.5&user=ann"))

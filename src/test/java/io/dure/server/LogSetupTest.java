@@ -2,9 +2,15 @@ package io.dure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -25,5 +31,39 @@ class LogSetupTest {
     assertThat(LoggerFactory.getLogger("kafka.authorizer.logger").isInfoEnabled()).isTrue();
     assertThat(LoggerFactory.getLogger("io.dure.server.Main").isInfoEnabled()).isTrue();
     assertThat(LoggerFactory.getLogger("org.apache.kafka.clients").isInfoEnabled()).isFalse();
+  }
+
+  @Test
+  void controlCharactersInAMessageAreEscaped() {
+    String name = "a\u001b[2J\r\nforged" + Character.toString(0x202e);
+
+    String written = encoded("client " + name, null);
+
+    assertThat(written)
+        .hasLineCount(1)
+        .endsWith(" WARN  Any: client a\\u001b[2J\\r\\nforged\\u202e\n");
+  }
+
+  @Test
+  void messagesOfExceptionsAreEscapedAndStackTracesKeepTheirLines() {
+    var cause = new IllegalStateException("cause\nforged");
+    var failure = new RuntimeException("outer\nforged", cause);
+    failure.addSuppressed(new IllegalArgumentException("suppressed\nforged"));
+    cause.addSuppressed(failure);
+
+    String written = encoded("failed", failure);
+
+    assertThat(written)
+        .contains("cause\\nforged", "outer\\nforged", "suppressed\\nforged", "\n\tat io.dure.")
+        .doesNotContain("\nforged");
+  }
+
+  private String encoded(String message, @Nullable Throwable failure) {
+    LogSetup.toStandardError();
+    var appender =
+        (ConsoleAppender<ILoggingEvent>) context.getLogger("ROOT").iteratorForAppenders().next();
+    var event =
+        new LoggingEvent("", context.getLogger("io.dure.Any"), Level.WARN, message, failure, null);
+    return new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
   }
 }

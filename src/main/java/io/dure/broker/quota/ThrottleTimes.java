@@ -37,11 +37,10 @@ public final class ThrottleTimes {
       subject = new Subject(kind, OTHERS);
     }
     if (waitedMs.merge(subject, ms, Long::sum) == ms) {
-      // A client id is free text: control characters in it must not start another line.
       log.info(
           "{} uses more than its quota {} and has to wait; dure_throttled_seconds_total in"
               + " /metrics counts how long",
-          subject.client().replaceAll("\\p{Cntrl}", " "),
+          subject.client(),
           kind.key());
     }
   }

@@ -1,5 +1,6 @@
 package io.dure.broker.security;
 
+import io.dure.base.PrintableText;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
 import io.dure.security.ResourceType;
@@ -120,17 +121,17 @@ public final class AccessLog {
 
   private static String line(ApiKeys api, DeniedOperation.Subject subject, Decision decision) {
     // Names are free text of the client: control characters in them must not start another line.
-    return "Principal = %s is %s operation = %s from host = %s on resource = %s:LITERAL:%s for request = %s with resourceRefCount = 1 based on rule %s"
-        .formatted(
-            subject.principal(),
-            decision.allowed() ? "Allowed" : "Denied",
-            subject.operation(),
-            subject.host(),
-            typeName(subject.type()),
-            subject.name(),
-            api.name,
-            rule(decision))
-        .replaceAll("\\p{Cntrl}", " ");
+    return PrintableText.escape(
+        "Principal = %s is %s operation = %s from host = %s on resource = %s:LITERAL:%s for request = %s with resourceRefCount = 1 based on rule %s"
+            .formatted(
+                subject.principal(),
+                decision.allowed() ? "Allowed" : "Denied",
+                subject.operation(),
+                subject.host(),
+                typeName(subject.type()),
+                subject.name(),
+                api.name,
+                rule(decision)));
   }
 
   private static String typeName(ResourceType type) {
