@@ -115,7 +115,7 @@ final class Arguments {
       all.putAll(EnvironmentSettings.read(variables));
     }
     all.putAll(arguments.fromFlags);
-    return environment ? EnvironmentSettings.withMembers(all) : all;
+    return VoterSettings.withMembers(all);
   }
 
   private void take(String flag, String value) throws ConfigException {
