@@ -105,6 +105,16 @@ public final class Tls {
     return credentials.context();
   }
 
+  /** Returns the enabled protocols and cipher suites, for further servers of this process. */
+  public SSLParameters serverParameters() {
+    return credentials.accepting().getSSLParameters();
+  }
+
+  /** Whether this broker trusts a client's certificate chain now; false for an empty one. */
+  public boolean trusts(List<X509Certificate> chain) {
+    return credentials.trusts(chain.toArray(X509Certificate[]::new));
+  }
+
   // ---- connections
 
   /**
@@ -178,9 +188,7 @@ public final class Tls {
 
   /** As {@link #trusted(TlsTransport)}, for a client of another server of this process. */
   public Optional<String> trusted(List<X509Certificate> chain) {
-    return credentials.trusts(chain.toArray(X509Certificate[]::new))
-        ? principal(chain.getFirst())
-        : Optional.empty();
+    return trusts(chain) ? principal(chain.getFirst()) : Optional.empty();
   }
 
   // ---- changed files
