@@ -1,5 +1,6 @@
 package io.dure.console.login;
 
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -73,11 +74,11 @@ public final class PasswordLogin {
 
   private Outcome compare(String user, String password, String host) {
     // Read first: if the password changes meanwhile, the session ends with the next request.
-    String version = accounts.passwordVersion(user).orElse("");
+    Optional<String> version = accounts.passwordVersion(user);
     return switch (accounts.check(user, password)) {
       case RIGHT -> {
         failures.succeeded(user, host);
-        yield new Outcome.Right(version);
+        yield new Outcome.Right(version.orElse(""));
       }
       case WRONG -> {
         failures.failed(user, host, nowMs.getAsLong());

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Users with passwords and access lists; {@code root} is a super user. */
+/** Users with passwords and access lists; {@code root} is a super user in the settings. */
 public final class FakeAccounts implements Accounts {
   public final Map<String, String> passwords = new ConcurrentHashMap<>(Map.of("root", "r:oot"));
 
@@ -47,7 +47,8 @@ public final class FakeAccounts implements Accounts {
 
   @Override
   public Optional<String> passwordVersion(String user) {
-    return Optional.ofNullable(passwords.get(user));
+    // As in a broker, the version of a user in the settings is the empty text.
+    return Optional.ofNullable(passwords.get(user)).map(each -> user.equals("root") ? "" : each);
   }
 
   @Override

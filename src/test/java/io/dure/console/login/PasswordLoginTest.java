@@ -2,9 +2,14 @@ package io.dure.console.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.dure.console.login.PasswordLogin.Outcome;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class PasswordLoginTest {
   private final AtomicLong nowMs = new AtomicLong();
@@ -40,6 +45,28 @@ class PasswordLoginTest {
     for (int i = 0; i <= FailedLogins.FREE; i++) {
       assertThat(attempt("wrong", "10.0.0.1")).isEqualTo(new Outcome.Undecided());
     }
+  }
+
+  @Test
+  void wrongPasswordOfUserInSettingsIsLoggedAsSuch() {
+    var logger = (Logger) LoggerFactory.getLogger(PasswordLogin.class);
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.start();
+    logger.addAppender(lines);
+    logger.setLevel(Level.INFO);
+    try {
+      attempt("wrong", "10.0.0.1");
+      login.check("stranger", "wrong", "10.0.0.1");
+    } finally {
+      logger.setLevel(null);
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly(
+            "a login at the console failed, from 10.0.0.1: the password of root is wrong",
+            "a login at the console failed, from 10.0.0.1: there is no such user");
   }
 
   @Test
