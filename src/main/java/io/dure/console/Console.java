@@ -73,7 +73,8 @@ public final class Console implements AutoCloseable {
           return metrics.answer(query);
         });
     boolean hasOpenMetrics = settings.login().filter(ConsoleSettings.Login::forMetrics).isEmpty();
-    opened.onAnyName("/health/", open(new HealthPages(nodeView, login.isEmpty())));
+    boolean isOpen = login.isEmpty() && !opened.needsCertificate();
+    opened.onProbe("/health/", open(new HealthPages(nodeView, isOpen)));
     opened.onAnyName("/metrics", hasOpenMetrics ? open(metrics) : guarded(metricsOfVisitor, login));
     opened.on("/api/", guarded(apis, login));
     login.ifPresent(asked -> {

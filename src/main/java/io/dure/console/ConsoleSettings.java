@@ -2,10 +2,13 @@ package io.dure.console;
 
 import io.dure.base.Endpoint;
 import io.dure.console.login.Accounts;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 
 /**
  * How the pages are served.
@@ -26,12 +29,20 @@ public record ConsoleSettings(
     Optional<Tls> tls,
     Optional<Login> login) {
   /**
+   * The TLS settings of the broker's port.
+   *
    * @param context returns the certificates in use
+   * @param parameters returns a new copy of the enabled protocols and cipher suites
+   * @param trusts whether a client's certificate chain is trusted now; false for an empty one
    * @param wantsCertificate whether browsers may show a certificate
    * @param needsCertificate whether they have to
    */
   public record Tls(
-      Supplier<SSLContext> context, boolean wantsCertificate, boolean needsCertificate) {}
+      Supplier<SSLContext> context,
+      Supplier<SSLParameters> parameters,
+      Predicate<List<X509Certificate>> trusts,
+      boolean wantsCertificate,
+      boolean needsCertificate) {}
 
   /**
    * @param forMetrics whether {@code /metrics} asks for a login, too

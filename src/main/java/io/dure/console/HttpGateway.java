@@ -1,10 +1,7 @@
 package io.dure.console;
 
-import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.dure.base.Endpoint;
 import io.dure.console.HttpLogin.HttpPage;
@@ -14,10 +11,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import javax.net.ssl.SSLParameters;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,10 +23,17 @@ import org.slf4j.LoggerFactory;
 final class HttpGateway implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HttpGateway.class);
 
-  private static final int CONNECTIONS = 64;
+  private static final int CONNECTIONS = 512;
+
+  /** Beyond these, a connection is closed after its response: idle ones never take all places. */
+  private static final int IDLE_CONNECTIONS = 128;
+
+  /** The request line is included; that of a page of 1,000 partitions has some 50 KB. */
+  private static final int MAX_HEADER_BYTES = 128 << 10;
+
   private static final int REQUESTS_AT_A_TIME = 16;
 
-  /** Reserved for monitoring, which must not be refused because many people use the pages. */
+  /** For {@code /metrics}, and as many for {@code /health}: other requests must not delay them. */
   private static final int PROBES_AT_A_TIME = 8;
 
   /** So that who tries passwords does not hold up those who have logged in. */
@@ -43,10 +45,18 @@ final class HttpGateway implements AutoCloseable {
   private final ConsoleSettings settings;
   private final boolean loopback;
   private final OriginCheck origins;
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-  private final Semaphore places = new Semaphore(REQUESTS_AT_A_TIME);
-  private final Semaphore probes = new Semaphore(PROBES_AT_A_TIME);
-  private final Semaphore logins = new Semaphore(LOGINS_AT_A_TIME);
+  private final RequestThreads threads = new RequestThreads();
+  private final RequestClass pages = new RequestClass(new Semaphore(REQUESTS_AT_A_TIME), true);
+  private final RequestClass logins = new RequestClass(new Semaphore(LOGINS_AT_A_TIME), true);
+  private final RequestClass scrapes = new RequestClass(new Semaphore(PROBES_AT_A_TIME), false);
+  private final RequestClass probes = new RequestClass(new Semaphore(PROBES_AT_A_TIME), false);
+
+  /**
+   * A class of requests with its own limit.
+   *
+   * @param readsBody false if its pages take no body, so that a slow one holds no permit
+   */
+  private record RequestClass(Semaphore permits, boolean readsBody) {}
 
   private HttpGateway(HttpServer server, ConsoleSettings settings, boolean loopback) {
     this.server = server;
@@ -63,9 +73,9 @@ final class HttpGateway implements AutoCloseable {
     System.setProperty("sun.net.httpserver.maxRspTime", "60");
     System.setProperty("sun.net.httpserver.maxReqHeaders", "64");
     System.setProperty("sun.net.httpserver.idleInterval", "30");
-    // Read up to this much of a request that is too large: otherwise the connection is reset before
-    // the client has read the error.
-    System.setProperty("sun.net.httpserver.drainAmount", Integer.toString(16 * MAX_BODY_BYTES));
+    System.setProperty("sun.net.httpserver.clockTick", "1000");
+    System.setProperty("sun.net.httpserver.maxIdleConnections", String.valueOf(IDLE_CONNECTIONS));
+    System.setProperty("sun.net.httpserver.maxReqHeaderSize", String.valueOf(MAX_HEADER_BYTES));
     System.setProperty("sun.net.httpserver.nodelay", "true");
     Endpoint wanted = settings.address();
     InetAddress address = InetAddress.getByName(wanted.host());
@@ -75,7 +85,7 @@ final class HttpGateway implements AutoCloseable {
             : HttpServer.create();
     for (int i = 0; ; i++) {
       try {
-        server.bind(new InetSocketAddress(address, wanted.port() + i), 0);
+        server.bind(new InetSocketAddress(address, wanted.port() + i), CONNECTIONS);
         break;
       } catch (BindException e) {
         if (i >= settings.elsewhere()) {
@@ -91,27 +101,7 @@ final class HttpGateway implements AutoCloseable {
   /** Uses the certificates that are in use now for new connections. */
   void refresh() {
     if (server instanceof HttpsServer secure && settings.tls().isPresent()) {
-      secure.setHttpsConfigurator(new Certificates(settings.tls().get()));
-    }
-  }
-
-  private static final class Certificates extends HttpsConfigurator {
-    private final ConsoleSettings.Tls tls;
-
-    Certificates(ConsoleSettings.Tls tls) {
-      super(tls.context().get());
-      this.tls = tls;
-    }
-
-    @Override
-    public void configure(HttpsParameters parameters) {
-      SSLParameters ssl = getSSLContext().getDefaultSSLParameters();
-      if (tls.needsCertificate()) {
-        ssl.setNeedClientAuth(true);
-      } else {
-        ssl.setWantClientAuth(tls.wantsCertificate());
-      }
-      parameters.setSSLParameters(ssl);
+      secure.setHttpsConfigurator(new HttpsPolicy(settings.tls().get()));
     }
   }
 
@@ -137,19 +127,39 @@ final class HttpGateway implements AutoCloseable {
 
   /** Adds a page for browsers, which have to use one of this console's names. */
   void on(String path, HttpPage page) {
-    server.createContext(
-        path, exchange -> take(exchange, page, places, origins.refusal(exchange, mayWrite())));
+    serve(path, page, pages, exchange -> browserRejection(exchange, mayWrite()));
   }
 
   /** Adds a page that begins or ends sessions, which is no change of the cluster. */
   void onLogin(String path, HttpPage page) {
-    server.createContext(
-        path, exchange -> take(exchange, page, logins, origins.refusal(exchange, true)));
+    serve(path, page, logins, exchange -> browserRejection(exchange, true));
   }
 
   /** Adds a page for programs, which may use any name. Such a page must not change anything. */
   void onAnyName(String path, HttpPage page) {
-    server.createContext(path, exchange -> take(exchange, page, probes, Optional.empty()));
+    serve(path, page, scrapes, this::certificateRejection);
+  }
+
+  /** As {@link #onAnyName}, for health probes, which have no client certificate. */
+  void onProbe(String path, HttpPage page) {
+    serve(path, page, probes, _ -> Optional.empty());
+  }
+
+  /** Whether every page but those for probes needs a client certificate. */
+  boolean needsCertificate() {
+    return isEncrypted()
+        && settings.tls().filter(ConsoleSettings.Tls::needsCertificate).isPresent();
+  }
+
+  private Optional<Answer> certificateRejection(HttpExchange exchange) {
+    return settings
+        .tls()
+        .filter(_ -> isEncrypted())
+        .flatMap(tls -> HttpsPolicy.rejection(tls, exchange));
+  }
+
+  private Optional<Answer> browserRejection(HttpExchange exchange, boolean mayWrite) {
+    return certificateRejection(exchange).or(() -> origins.refusal(exchange, mayWrite));
   }
 
   void start() {
@@ -157,27 +167,46 @@ final class HttpGateway implements AutoCloseable {
     server.start();
   }
 
-  private void take(
-      HttpExchange exchange, HttpPage page, Semaphore places, Optional<Answer> refusal) {
-    try (exchange) {
-      if (!places.tryAcquire()) {
-        send(exchange, Answer.refused(503, "too many requests at a time; try again in a moment"));
-        return;
-      }
-      try {
-        send(exchange, refusal.isPresent() ? refusal.get() : answer(exchange, page));
-      } finally {
-        places.release();
-      }
-    } catch (IOException e) {
-      log.debug("a reader of the console left: {}", e.getMessage());
-    }
+  /**
+   * An IOException is left to the server, which then closes the connection and frees its place at
+   * once. Closing the exchange instead would keep the place until a timeout.
+   */
+  private void serve(
+      String path,
+      HttpPage page,
+      RequestClass kind,
+      Function<HttpExchange, Optional<Answer>> check) {
+    server.createContext(
+        path,
+        exchange -> {
+          threads.endWaiting();
+          Optional<Answer> rejection = check.apply(exchange);
+          if (rejection.isPresent()) {
+            HttpReply.send(exchange, rejection.get());
+          } else if (kind.permits().tryAcquire()) {
+            try {
+              HttpReply.send(exchange, answer(exchange, page, kind.readsBody()));
+            } finally {
+              kind.permits().release();
+            }
+          } else {
+            HttpReply.send(
+                exchange,
+                Answer.refused(503, "too many requests at a time; try again in a moment"));
+          }
+          threads.beginWaiting();
+          HttpReply.discardBody(exchange);
+          exchange.close();
+        });
   }
 
-  private static Answer answer(HttpExchange exchange, HttpPage page) throws IOException {
-    byte[] body = exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1);
+  private static Answer answer(HttpExchange exchange, HttpPage page, boolean readsBody)
+      throws IOException {
+    byte[] body =
+        readsBody ? exchange.getRequestBody().readNBytes(MAX_BODY_BYTES + 1) : new byte[0];
     if (body.length > MAX_BODY_BYTES) {
-      return Answer.refused(413, "a request may have at most " + MAX_BODY_BYTES + " bytes");
+      return Answer.refused(413, "a request may have at most " + MAX_BODY_BYTES + " bytes")
+          .with("Connection", "close");
     }
     try {
       String query = exchange.getRequestURI().getRawQuery();
@@ -196,30 +225,9 @@ final class HttpGateway implements AutoCloseable {
     }
   }
 
-  private static void send(HttpExchange exchange, Answer answer) throws IOException {
-    Headers headers = exchange.getResponseHeaders();
-    headers.set("Content-Type", answer.contentType());
-    headers.set("Cache-Control", "no-store");
-    headers.set("X-Content-Type-Options", "nosniff");
-    headers.set("Referrer-Policy", "no-referrer");
-    headers.set("Cross-Origin-Resource-Policy", "same-origin");
-    headers.set("X-Frame-Options", "DENY"); // for browsers that do not know frame-ancestors
-    headers.set(
-        "Content-Security-Policy",
-        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:;"
-            + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
-    answer.headers().forEach(headers::set);
-    boolean head = exchange.getRequestMethod().equals("HEAD");
-    exchange.sendResponseHeaders(
-        answer.status(), head || answer.body().length == 0 ? -1 : answer.body().length);
-    if (!head) {
-      exchange.getResponseBody().write(answer.body());
-    }
-  }
-
   @Override
   public void close() {
     server.stop(0);
-    threads.shutdownNow();
+    threads.close();
   }
 }

@@ -9,15 +9,12 @@ import io.dure.console.login.Sessions;
 import io.dure.console.login.Visitor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * Finds out who sends a request over HTTP: by the cookie of a session, by name and password (HTTP
@@ -176,19 +173,8 @@ final class HttpLogin {
   }
 
   private Optional<String> certificate(HttpExchange exchange) {
-    if (!(exchange instanceof HttpsExchange encrypted)) {
-      return Optional.empty();
-    }
-    try {
-      Certificate[] chain = encrypted.getSSLSession().getPeerCertificates();
-      return accounts.principal(
-          Arrays.stream(chain)
-              .filter(X509Certificate.class::isInstance)
-              .map(X509Certificate.class::cast)
-              .toList());
-    } catch (SSLPeerUnverifiedException e) {
-      return Optional.empty(); // the browser has shown none
-    }
+    List<X509Certificate> chain = HttpsPolicy.clientCertificates(exchange);
+    return chain.isEmpty() ? Optional.empty() : accounts.principal(chain);
   }
 
   private static Optional<String> header(HttpExchange exchange, String name) {

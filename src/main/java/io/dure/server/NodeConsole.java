@@ -112,6 +112,8 @@ final class NodeConsole {
   private static ConsoleSettings.Tls encryption(Tls tls) {
     return new ConsoleSettings.Tls(
         tls::context,
+        tls::serverParameters,
+        tls::trusts,
         tls.clientAuth() == ClientAuth.REQUESTED,
         tls.clientAuth() == ClientAuth.REQUIRED);
   }

@@ -14,11 +14,17 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,7 +46,7 @@ class ConsoleTlsTest {
     authority.issue("broker", 30);
     authority.issue("client", 30);
     Tls certificates = Tls.of(new TlsSettings(authority.settings("broker"), false));
-    var tls = new ConsoleSettings.Tls(certificates::context, false, true);
+    var tls = settings(certificates, true);
     var node = new FakeNode();
     node.certificateEndsMs = Optional.of(node.wallMs + 5_000);
     for (String host : List.of("0.0.0.0", "127.0.0.1")) {
@@ -61,8 +67,9 @@ class ConsoleTlsTest {
               .contains("dure_certificate_expires_seconds 5.0");
         } else {
           assertThat(metrics("https", port, authority.settings("client"))).contains("dure_ready");
-          assertThatThrownBy(() -> metrics("https", port, authority.trusting()))
-              .isInstanceOf(IOException.class);
+          assertThat(metrics("https", port, authority.trusting()))
+              .contains("requires a client certificate")
+              .doesNotContain("dure_ready");
           assertThatThrownBy(() -> metrics("http", port, authority.trusting()))
               .isInstanceOf(IOException.class);
         }
@@ -76,7 +83,7 @@ class ConsoleTlsTest {
     authority.issue("broker", 30);
     authority.issue("client", 30);
     Tls certificates = Tls.of(new TlsSettings(authority.settings("broker"), false));
-    var tls = new ConsoleSettings.Tls(certificates::context, true, false);
+    var tls = settings(certificates, false);
     var node = new FakeNode();
     var accounts = new FakeAccounts();
     try (var console = new Console(node, node, node);
@@ -111,6 +118,94 @@ class ConsoleTlsTest {
                   .orElseThrow())
           .contains("; Secure");
     }
+  }
+
+  @Test
+  void requiredCertificateIsCheckedForEveryPageButHealth(@TempDir Path folder) throws Exception {
+    var authority = CertificateAuthority.create(folder, "ours");
+    authority.issue("broker", 30);
+    authority.issue("client", 30);
+    Tls certificates = Tls.of(new TlsSettings(authority.settings("broker"), false));
+    var isTrusted = new AtomicBoolean(true);
+    var tls =
+        new ConsoleSettings.Tls(
+            certificates::context,
+            certificates::serverParameters,
+            chain -> isTrusted.get() && certificates.trusts(chain),
+            false,
+            true);
+    var node = new FakeNode();
+    try (var console = new Console(node, node, node);
+        var known = browser(authority.settings("client"));
+        var probe = browser(authority.trusting())) {
+      int port = open(console, tls);
+
+      assertThat(get(probe, port, "/health/live").body()).isEqualTo("live\n");
+      assertThat(get(probe, port, "/health/ready").body()).isEqualTo("ready\n");
+      node.waitsFor = List.of("no leader is known");
+      assertThat(get(probe, port, "/health/ready").body()).isEqualTo("not ready\n");
+      for (String path : List.of("/", "/app.js", "/api/pulse", "/metrics")) {
+        assertThat(get(probe, port, path).statusCode()).as(path).isEqualTo(403);
+        assertThat(get(known, port, path).statusCode()).as(path).isEqualTo(200);
+      }
+
+      isTrusted.set(false); // the connection is still open
+      assertThat(get(known, port, "/api/pulse").statusCode()).isEqualTo(403);
+    }
+  }
+
+  @Test
+  void protocolsAndCipherSuitesAreThoseOfTheBrokersPort(@TempDir Path folder) throws Exception {
+    var authority = CertificateAuthority.create(folder, "ours");
+    authority.issue("broker", 30);
+    Map<String, String> ssl = new HashMap<>(authority.settings("broker"));
+    ssl.put("ssl.enabled.protocols", "TLSv1.3");
+    ssl.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
+    SSLContext client = ClientContext.of(authority.trusting());
+    var node = new FakeNode();
+    try (var console = new Console(node, node, node)) {
+      int port = open(console, settings(Tls.of(new TlsSettings(ssl, false)), false));
+
+      handshake(client, port, socket -> socket.setEnabledProtocols(new String[] {"TLSv1.3"}));
+      assertThatThrownBy(() ->
+              handshake(
+                  client, port, socket -> socket.setEnabledProtocols(new String[] {"TLSv1.2"})))
+          .isInstanceOf(IOException.class);
+      assertThatThrownBy(() ->
+              handshake(
+                  client,
+                  port,
+                  socket -> socket.setEnabledCipherSuites(new String[] {"TLS_AES_128_GCM_SHA256"})))
+          .isInstanceOf(IOException.class);
+    }
+  }
+
+  private static void handshake(SSLContext client, int port, Consumer<SSLSocket> offer)
+      throws IOException {
+    try (var socket = (SSLSocket) client.getSocketFactory().createSocket("127.0.0.1", port)) {
+      offer.accept(socket);
+      socket.startHandshake();
+    }
+  }
+
+  private static ConsoleSettings.Tls settings(Tls tls, boolean needsCertificate) {
+    return new ConsoleSettings.Tls(
+        tls::context, tls::serverParameters, tls::trusts, !needsCertificate, needsCertificate);
+  }
+
+  private static int open(Console console, ConsoleSettings.Tls tls) throws IOException {
+    var address = new Endpoint("0.0.0.0", 0);
+    return console
+        .open(
+            new ConsoleSettings(
+                address, 0, Write.LOCAL, List.of(), Optional.of(tls), Optional.empty()))
+        .port();
+  }
+
+  private static HttpResponse<String> get(HttpClient client, int port, String path)
+      throws Exception {
+    var page = URI.create("https://127.0.0.1:" + port + path);
+    return client.send(HttpRequest.newBuilder(page).build(), BodyHandlers.ofString());
   }
 
   private static HttpClient browser(Map<String, String> ssl) throws Exception {
