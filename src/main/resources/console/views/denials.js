@@ -2,10 +2,16 @@
 
 import {h, renew, table, count, moment} from '../dom.js';
 import {get, inTurn} from '../net.js';
-import {t} from '../words.js';
+import {t, tn} from '../words.js';
 
 const EVERY_MS = 3000;
 const word = (name) => name.toLowerCase().replaceAll('_', ' ');
+
+function advice({rule, suggestions}) {
+  return h('div', {}, rule ? t('deniedby', {rule}) : t('norule'),
+    suggestions.map(({purpose, command}) => h('div', {class: 'suggestion'}, h('div', {class: 'soft'}, t('for_' + purpose)), h('code', {}, command))),
+    suggestions.length || rule ? null : h('div', {class: 'soft'}, t('nocommand')));
+}
 
 export function open(main) {
   const body = h('div', {class: 'card'}, t('loading'));
@@ -18,12 +24,14 @@ export function open(main) {
       const {nodes} = await get('denials');
       const all = nodes.flatMap(({node, denials}) => denials.map((d) => ({...d, node})));
       all.sort((a, b) => b.last - a.last);
+      const hidden = nodes.reduce((sum, each) => sum + each.hidden, 0);
       renew(body, all.length ? table(
         [[t('time')], [t('user')], [t('host')], [t('deniedwhat')], [t('times'), 'num'], [t('node_'), 'num'], [t('why')]],
         all.map((d) => [moment(d.last).slice(0, 19), d.principal.replace(/^User:/, ''), d.host,
           word(d.operation) + ' ' + word(d.type) + (d.type === 'CLUSTER' ? '' : ' ' + d.name), count(d.times), String(d.node),
-          h('div', {}, d.rule ? t('deniedby', {rule: d.rule}) : t('norule'), d.command ? h('div', {}, h('code', {}, d.command)) : null)]))
-        : h('p', {class: 'empty'}, t('nodenials')));
+          advice(d)]))
+        : hidden ? null : h('p', {class: 'empty'}, t('nodenials')),
+      hidden ? h('p', {class: 'soft'}, tn('hiddendenials', hidden)) : null);
     } catch (failure) {
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
     }

@@ -9,6 +9,7 @@ import io.dure.security.PatternType;
 import io.dure.security.ResourceType;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The commands that give a right, for people to copy. Names come from clients, who may have chosen
@@ -18,14 +19,58 @@ final class AclCommands {
   /** A shell and the command line take such a word as it is. */
   private static final String PLAIN = "\\w[\\w.,@%+=/-]*";
 
+  /** The command line takes a word of this form for a principal, and any other for a user. */
+  private static final String PRINCIPAL = "[A-Z][A-Za-z]*:.+";
+
+  /** The options of {@code acl add} that give what a producer or a consumer needs. */
+  enum Grant {
+    READ(AclOperation.READ, ResourceType.TOPIC),
+    WRITE(AclOperation.WRITE, ResourceType.TOPIC),
+    GROUP(AclOperation.READ, ResourceType.GROUP),
+    TRANSACTIONAL_ID(AclOperation.WRITE, ResourceType.TRANSACTIONAL_ID);
+
+    private final AclOperation operation;
+    private final ResourceType type;
+
+    Grant(AclOperation operation, ResourceType type) {
+      this.operation = operation;
+      this.type = type;
+    }
+  }
+
   private AclCommands() {}
 
   /** The command that allows an operation; empty if the name cannot be typed. */
   static Optional<String> allowing(
       String principal, AclOperation operation, ResourceType type, String name) {
-    return isTypable(principal) && isTypable(name)
+    if (isArgumentFile(name)) {
+      return Stream.of(Grant.values())
+          .filter(grant -> grant.operation == operation && grant.type == type)
+          .findFirst()
+          .flatMap(grant -> granting(principal, grant, name));
+    }
+    return isTypablePrincipal(principal) && isTypable(name)
         ? Optional.of(DURE + " acl add " + right(principal, operation, type, name))
         : Optional.empty();
+  }
+
+  /** The command with an option such as {@code --write}; empty if the name cannot be typed. */
+  static Optional<String> granting(String principal, Grant grant, String name) {
+    String separator = isArgumentFile(name) ? "=" : " ";
+    return isTypablePrincipal(principal) && isTypable(name)
+        ? Optional.of(
+            "%s acl add %s --%s%s%s"
+                .formatted(DURE, user(principal), word(grant), separator, typed(name)))
+        : Optional.empty();
+  }
+
+  /** The command line of earlier releases replaces such an argument by the contents of a file. */
+  private static boolean isArgumentFile(String name) {
+    return name.startsWith("@");
+  }
+
+  private static boolean isTypablePrincipal(String principal) {
+    return isTypable(principal) && principal.matches(PRINCIPAL);
   }
 
   /** The command that removes a rule which denies something. */
@@ -35,10 +80,13 @@ final class AclCommands {
     boolean isAll = !isPrefix && pattern.equals("*");
     String name = isPrefix ? pattern + "*" : pattern;
     boolean isEveryone = rule.principal().equals(Acl.EVERYONE);
-    if (!(isEveryone || isTypable(rule.principal())) || !(isAll || isTypable(pattern))) {
+    boolean isAnyHost = rule.host().equals(Acl.ANY_HOST);
+    if (!(isEveryone || isTypablePrincipal(rule.principal()))
+        || !(isAll || (isTypable(pattern) && !isArgumentFile(pattern)))
+        || !(isAnyHost || rule.host().matches("[\\p{XDigit}.:/]+"))) {
       return Optional.empty();
     }
-    String from = rule.host().equals(Acl.ANY_HOST) ? "" : " --from " + typed(rule.host());
+    String from = isAnyHost ? "" : " --from " + typed(rule.host());
     return Optional.of(
         (DURE + " acl remove %s --deny%s")
             .formatted(
@@ -74,7 +122,8 @@ final class AclCommands {
           Character.PRIVATE_USE,
           Character.UNASSIGNED ->
           true;
-      default -> false;
+      case Character.SPACE_SEPARATOR -> letter != ' '; // browsers copy some as a plain space
+      default -> letter == 0xFFFD; // stands for bytes that are not UTF-8
     };
   }
 
@@ -84,8 +133,9 @@ final class AclCommands {
     return name.matches(PLAIN) ? name : typed(principal);
   }
 
+  /** Quotes and backslashes go outside the quotes, where fish reads them as POSIX shells do. */
   private static String typed(String name) {
-    return name.matches(PLAIN) ? name : "'" + name.replace("'", "'\\''") + "'";
+    return name.matches(PLAIN) ? name : "'" + name.replaceAll("['\\\\]", "'\\\\$0'") + "'";
   }
 
   static String word(Enum<?> constant) {

@@ -1,8 +1,10 @@
 package io.dure.console;
 
+import io.dure.console.login.Rights;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Map;
+import java.util.function.BiFunction;
 
 /**
  * Serves {@code /api/…} to one visitor: the data of the pages as JSON. GET reads. POST changes
@@ -24,9 +26,10 @@ final class Api implements Page {
       Events events,
       GroupLag lag,
       VisitorRights rights,
+      BiFunction<String, String, Rights> rightsOf,
       boolean mayWrite) {
     NodeView visible = rights.areAll() ? nodeView : new VisibleNode(nodeView, rights);
-    return new Api(visible, clusterClient, events, lag, rights, mayWrite);
+    return new Api(visible, clusterClient, events, lag, rights, rightsOf, mayWrite);
   }
 
   private Api(
@@ -35,6 +38,7 @@ final class Api implements Page {
       Events events,
       GroupLag lag,
       VisitorRights rights,
+      BiFunction<String, String, Rights> rightsOf,
       boolean mayWrite) {
     this.rights = rights;
     this.nodeView = nodeView;
@@ -44,7 +48,7 @@ final class Api implements Page {
     var records = new RecordApi(nodeView);
     var groups = new GroupApi(nodeView, clusterClient, lag, rights);
     var clients = new ClientApi(nodeView);
-    var denials = new DenialApi(nodeView);
+    var denials = new DenialApi(nodeView, rights, rightsOf);
     reads =
         Map.ofEntries(
             Map.entry("/api/pulse", cluster::pulse),

@@ -65,6 +65,7 @@ public final class Console implements AutoCloseable {
                 events,
                 lag,
                 rights(settings, visitor),
+                (principal, host) -> rights(settings, new Visitor(principal, host, false)).rights(),
                 opened.mayWrite()));
     var metrics = new MetricsPage(nodeView, clusterClient, events, lag);
     Page metricsOfVisitor =

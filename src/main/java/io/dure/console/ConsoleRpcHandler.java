@@ -69,7 +69,7 @@ final class ConsoleRpcHandler {
         case "record" -> record(query);
         case "unread" -> unread(query);
         case "clients" -> ClientApi.told(nodeView, query.value("filter").orElse(""));
-        case "denials" -> DenialApi.told(nodeView);
+        case "denials" -> DenialApi.report(nodeView);
         case "sizes" -> sizes(query);
         default -> "";
       };

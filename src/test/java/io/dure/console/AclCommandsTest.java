@@ -7,6 +7,7 @@ import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,46 @@ class AclCommandsTest {
       assertThat(group("User:app", name)).as(name).isEmpty();
     }
     assertThat(group("User:*", "g")).isEmpty();
+  }
+
+  @Test
+  void nameWithAtSignIsNeverAnArgumentOfItsOwn() {
+    assertThat(group("User:app", "@admin.env")).contains("./dure acl add app --group='@admin.env'");
+    assertThat(group("User:@file", "g")).contains("./dure acl add 'User:@file' read group g");
+    assertThat(AclCommands.allowing("User:app", AclOperation.DELETE, ResourceType.GROUP, "@file"))
+        .isEmpty();
+    for (Acl rule :
+        List.of(
+            deny("@file", "User:app", Acl.ANY_HOST),
+            deny("g", "@file:x", Acl.ANY_HOST),
+            deny("g", "User:app", "@file"),
+            deny("g", "User:app", "--all"))) {
+      assertThat(AclCommands.removing(rule)).as(rule.toString()).isEmpty();
+    }
+  }
+
+  private static Acl deny(String group, String principal, String host) {
+    return new Acl(
+        ResourcePattern.literal(ResourceType.GROUP, group),
+        principal,
+        host,
+        AclOperation.READ,
+        PermissionType.DENY);
+  }
+
+  @Test
+  void shellPassesEveryNameOnUnchanged() throws Exception {
+    for (String name :
+        List.of("a\\'; echo #", "\\", "a  b", "~", "`id`", "$HOME", "!!", "{a,b}", "?")) {
+      String command =
+          AclCommands.granting("User:app", AclCommands.Grant.GROUP, name).orElseThrow();
+      String printing = command.replace("./dure acl add app --group", "printf '<%s>'");
+      Process shell = new ProcessBuilder("sh", "-c", printing).start();
+
+      assertThat(shell.getInputStream()).hasContent("<" + name + ">");
+    }
+    assertThat(group("User:app", "a\\b")).contains("./dure acl add app read group 'a'\\\\'b'");
+    assertThat(group("User:app", "a\u00a0b")).isEmpty();
   }
 
   @Test
