@@ -18,7 +18,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  * arrives. Thread-safe.
  */
 public final class NodeClient {
-  private static final String CLIENT_ID = "dure-console";
+  /** The client id of these requests, and of the console's users for their quotas. */
+  public static final String CLIENT_ID = "dure-console";
 
   /**
    * Extra wait after the deadline. This node completes every request by its deadline unless it is

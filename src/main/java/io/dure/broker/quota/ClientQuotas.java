@@ -45,6 +45,16 @@ public final class ClientQuotas {
         new ConnectionQuota(new UsageTable<>(window, OTHER_ADDRESSES, clock::nowMs, timers));
   }
 
+  private ClientQuota quota(QuotaKind kind) {
+    return switch (kind) {
+      case PRODUCE -> produce;
+      case FETCH -> fetch;
+      case REQUEST_TIME -> requestTime;
+      case PARTITIONS -> partitions;
+      case CONNECTIONS -> throw new IllegalArgumentException("only addresses have this quota");
+    };
+  }
+
   private ClientQuota quota(QuotaKind kind, Loop timers) {
     return new ClientQuota(kind, new UsageTable<>(window, OTHER_CLIENTS, clock::nowMs, timers));
   }
@@ -63,6 +73,32 @@ public final class ClientQuotas {
         ? Allowance.UNLIMITED
         : new ClientAllowance(
             this, quotas, Client.of(principal, clientId), requestBytes, connection);
+  }
+
+  /**
+   * Returns how long a client without a connection, such as a user of the console, has to wait
+   * before it may use more; 0 if it is within its quota.
+   */
+  public long waitMs(QuotaKind kind, String principal, String clientId) {
+    ClientQuota quota = quota(kind);
+    return quota
+        .of(cluster.image().quotas(), Client.of(principal, clientId))
+        .map(quota::waitMs)
+        .orElse(0L);
+  }
+
+  /** Counts what a client without a connection has used. */
+  public void count(QuotaKind kind, String principal, String clientId, long amount) {
+    ClientQuota quota = quota(kind);
+    quota
+        .of(cluster.image().quotas(), Client.of(principal, clientId))
+        .ifPresent(limit -> {
+          long beforeMs = quota.waitMs(limit);
+          long longerMs = quota.count(limit, (double) amount) - beforeMs;
+          if (longerMs > 0) {
+            noteWait(kind, limit.sharedBy(), limit.quota(), limit.perSecond(), longerMs);
+          }
+        });
   }
 
   /** Counts a new connection. Returns how long its first request has to wait. */
