@@ -2,6 +2,8 @@
 
 /** A session ends when nobody uses the page: what it asks by itself is marked. */
 const USE_MS = 60_000;
+/** A quota may be raised during a long wait. */
+const QUOTA_RETRY_S = 5;
 let used = Date.now();
 for (const kind of ['pointerdown', 'pointermove', 'wheel', 'keydown']) addEventListener(kind, () => { used = Date.now(); }, {passive: true, capture: true});
 const mark = () => ({'X-Dure-Console': Date.now() - used < USE_MS ? '1' : 'idle'});
@@ -18,6 +20,24 @@ export async function post(path, values) {
     body: new URLSearchParams(values),
     signal: AbortSignal.timeout(15000),
   }));
+}
+
+/**
+ * As get, for records: while the user's quota is used up it waits and repeats the request, as long as `wanted()` holds.
+ * `waiting` is called with the seconds of each wait, and with 0 after it.
+ */
+export async function getWithinQuota(path, values, waiting, wanted) {
+  for (;;) {
+    try {
+      return await get(path, values);
+    } catch (failure) {
+      if (failure.status !== 429) throw failure;
+      waiting(failure.retryAfter);
+      await pause(1000 * Math.min(failure.retryAfter, QUOTA_RETRY_S));
+      waiting(0);
+      if (!wanted()) throw failure;
+    }
+  }
 }
 
 export const pause = (ms) => new Promise((over) => setTimeout(over, ms));
@@ -47,6 +67,6 @@ export function inTurn(load) {
 
 async function answer(response) {
   const body = await response.json();
-  if (!response.ok) throw Object.assign(new Error(body.error ?? response.statusText), {status: response.status});
+  if (!response.ok) throw Object.assign(new Error(body.error ?? response.statusText), {status: response.status, retryAfter: Number(response.headers.get('Retry-After')) || 1});
   return body;
 }

@@ -2,7 +2,7 @@
 // What is shown stands in the address, so that a reload, Back and a colleague who is sent it see the same.
 
 import {h, fill, renew, arrange, isSelected, count, bytes, moment} from '../dom.js';
-import {get, pause} from '../net.js';
+import {getWithinQuota, pause} from '../net.js';
 import {t, tn} from '../words.js';
 import {bytesOf, brief, mark, marked} from './content.js';
 import {recordDialog} from './record.js';
@@ -100,10 +100,15 @@ export function messages(topic, values) {
 
   /** One reading: what it found, how far it is, and whether it goes on. A newer one takes its place. */
   function nothing() {
-    return {records: new Map(), answer: null, rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, cut: false, asked: Infinity};
+    return {records: new Map(), answer: null, rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
   }
 
-  const ask = (at, most = wanted.limit) => get('records', {topic, partition: wanted.partition, from: wanted.from, limit: most, find: wanted.find, at});
+  function ask(at, most = wanted.limit) {
+    const now = shown;
+    const {run} = now;
+    return getWithinQuota('records', {topic, partition: wanted.partition, from: wanted.from, limit: most, find: wanted.find, at},
+      (seconds) => { now.quotaWait = seconds; if (now === shown) tell(); }, () => now === shown && run === now.run);
+  }
 
   function read() {
     shown = nothing();
@@ -140,6 +145,7 @@ export function messages(topic, values) {
         if (now.reading && wanted.find) await pause(Math.min(1000, Date.now() - began));
       }
     } catch (failure) {
+      if (over()) return;
       now.failure = failure;
     }
     if (over()) return;
@@ -233,6 +239,7 @@ export function messages(topic, values) {
     renew(said, words ? h('span', {}, words) : null,
       wanted.find && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
       reading && wanted.find && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
+      shown.quotaWait ? h('span', {class: 'warntext'}, t('quotawait', {n: count(shown.quotaWait)})) : null,
       passed > 0 ? h('span', {class: 'warntext'}, tn('passedover', passed)) : null);
     renew(notes, missing ? h('p', {class: 'empty'}, t('notopic', {topic})) : failure ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message})) : null,
       answer && !missing ? ['leaderless', 'silent', 'unreadable'].filter((what) => answer[what].length).map((what) =>

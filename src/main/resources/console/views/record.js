@@ -1,7 +1,7 @@
 // One record whole: all of its key, value and headers, to read, copy and save.
 
 import {h, fill, count, bytes, moment} from '../dom.js';
-import {get} from '../net.js';
+import {getWithinQuota} from '../net.js';
 import {t} from '../words.js';
 import {binary, brief, bytesOf, contentOf, hex, hexLines, mark, marked, pretty, schemaTag} from './content.js';
 
@@ -22,7 +22,8 @@ export function recordDialog({topic, partition, offset, find, beside, closed}) {
       steps,
       h('button', {class: 'plain', autofocus: true, 'aria-label': t('close'), title: t('close'), onclick: () => dialog.close()}, '✕')), body);
 
-  const piece = (skip) => get('record', {topic, partition, offset, skip});
+  const piece = (skip) => getWithinQuota('record', {topic, partition, offset, skip},
+    (seconds) => { said.textContent = seconds ? t('quotawait', {n: count(seconds)}) : ''; }, () => dialog.open);
 
   function show(record) {
     steps.forEach((button, i) => { button.disabled = !beside(i ? 1 : -1); });

@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.console.UserQuotas.Kind;
 import io.dure.console.login.Rights;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
@@ -44,7 +45,8 @@ final class Api implements Page {
     this.nodeView = nodeView;
     var cluster = new ClusterApi(nodeView, clusterClient, events, rights, mayWrite);
     var doctor = new Doctor(nodeView, events);
-    var topics = new TopicApi(nodeView, clusterClient, rights, mayWrite);
+    var quotas = new VisitorQuotas(nodeView.quotas(), rights.visitor());
+    var topics = new TopicApi(nodeView, clusterClient, rights, quotas, mayWrite);
     var records = new RecordApi(nodeView);
     var groups = new GroupApi(nodeView, clusterClient, lag, rights);
     var clients = new ClientApi(nodeView);
@@ -60,17 +62,20 @@ final class Api implements Page {
             Map.entry("/api/topics", topics::list),
             Map.entry("/api/topic", topics::one),
             Map.entry("/api/rights", topics::rights),
-            Map.entry("/api/messages", ofTopic(AclOperation.READ, topics::messages)),
-            Map.entry("/api/records", ofTopic(AclOperation.READ, records::page)),
-            Map.entry("/api/record", ofTopic(AclOperation.READ, records::one)),
+            Map.entry(
+                "/api/messages", ofTopic(AclOperation.READ, quotas.consuming(topics::messages))),
+            Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
+            Map.entry("/api/record", ofTopic(AclOperation.READ, quotas.consuming(records::one))),
             Map.entry("/api/groups", groups::list),
             Map.entry("/api/group", groups::one),
             Map.entry("/api/clients", ofCluster(clients::list)));
     changes =
         Map.of(
-            "/api/messages", ofTopic(AclOperation.WRITE, topics::write),
-            "/api/topics", topics::create,
-            "/api/topic/delete", ofTopic(AclOperation.DELETE, topics::delete));
+            "/api/messages",
+                ofTopic(AclOperation.WRITE, quotas.limiting(Kind.PRODUCE, topics::write)),
+            "/api/topics", quotas.limiting(Kind.PARTITIONS, topics::create),
+            "/api/topic/delete",
+                ofTopic(AclOperation.DELETE, quotas.limiting(Kind.PARTITIONS, topics::delete)));
   }
 
   /** A page about the whole cluster. */

@@ -76,7 +76,8 @@ public interface ClusterClient {
     }
   }
 
-  void createTopic(String name, int partitions, int replicas, Map<String, String> settings);
+  /** Creates a topic, and returns its number of partitions. */
+  int createTopic(String name, int partitions, int replicas, Map<String, String> settings);
 
   void deleteTopic(String name);
 

@@ -100,6 +100,9 @@ public interface NodeView {
   /** Returns what this node has denied clients lately, the last one first. */
   List<Denial> denials();
 
+  /** The quotas that apply to users of this console. */
+  UserQuotas quotas();
+
   /** Returns which clients had to wait for their quotas on this node, and for how long. */
   List<Throttled> throttled();
 

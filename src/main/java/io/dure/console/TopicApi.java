@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.NodeId;
+import io.dure.console.UserQuotas.Kind;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -19,15 +20,25 @@ final class TopicApi {
   private static final int TOPICS_A_PAGE = 100;
   private static final int PARTITIONS_A_PAGE = 100;
 
+  /** About what a batch of one record has besides key and value. */
+  private static final int BATCH_OVERHEAD_BYTES = 70;
+
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
   private final VisitorRights rights;
+  private final VisitorQuotas quotas;
   private final boolean mayWrite;
 
-  TopicApi(NodeView nodeView, ClusterClient clusterClient, VisitorRights rights, boolean mayWrite) {
+  TopicApi(
+      NodeView nodeView,
+      ClusterClient clusterClient,
+      VisitorRights rights,
+      VisitorQuotas quotas,
+      boolean mayWrite) {
     this.nodeView = nodeView;
     this.clusterClient = clusterClient;
     this.rights = rights;
+    this.quotas = quotas;
     this.mayWrite = mayWrite;
   }
 
@@ -194,12 +205,10 @@ final class TopicApi {
             .value("partition")
             .map(_ -> (int) query.number("partition", 0, 0, topic.partitions().size() - 1L));
     boolean base64 = query.flag("base64");
-    ClusterClient.Written written =
-        clusterClient.write(
-            topic.name(),
-            partition,
-            bytes(query.value("key"), base64),
-            bytes(query.given("value"), base64));
+    Optional<byte[]> key = bytes(query.value("key"), base64);
+    Optional<byte[]> value = bytes(query.given("value"), base64);
+    quotas.count(Kind.PRODUCE, BATCH_OVERHEAD_BYTES + size(key) + size(value));
+    ClusterClient.Written written = clusterClient.write(topic.name(), partition, key, value);
     return Answer.json(
         new JsonWriter()
             .begin()
@@ -207,6 +216,10 @@ final class TopicApi {
             .put("offset", written.offset())
             .end()
             .toString());
+  }
+
+  private static long size(Optional<byte[]> bytes) {
+    return bytes.map(each -> each.length).orElse(0);
   }
 
   private static Optional<byte[]> bytes(Optional<String> text, boolean base64) {
@@ -229,11 +242,13 @@ final class TopicApi {
             settings.put(name.substring(4), value);
           }
         });
-    clusterClient.createTopic(
-        query.needed("topic"),
-        (int) query.number("partitions", -1, 1, 100_000),
-        (int) query.number("replicas", -1, 1, 100),
-        settings);
+    int partitions =
+        clusterClient.createTopic(
+            query.needed("topic"),
+            (int) query.number("partitions", -1, 1, 100_000),
+            (int) query.number("replicas", -1, 1, 100),
+            settings);
+    quotas.count(Kind.PARTITIONS, partitions);
     return done(query.needed("topic"));
   }
 
@@ -244,6 +259,7 @@ final class TopicApi {
       throw new Query.Wrong("'confirm' has to be the topic's name");
     }
     clusterClient.deleteTopic(topic.name());
+    quotas.count(Kind.PARTITIONS, topic.partitions().size());
     return done(topic.name());
   }
 

@@ -88,6 +88,11 @@ final class VisibleNode implements NodeView {
   }
 
   @Override
+  public UserQuotas quotas() {
+    return node.quotas();
+  }
+
+  @Override
   public List<Throttled> throttled() {
     return node.throttled();
   }

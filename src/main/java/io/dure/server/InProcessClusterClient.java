@@ -308,7 +308,7 @@ final class InProcessClusterClient implements ClusterClient {
   }
 
   @Override
-  public void createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
+  public int createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
     var topic =
         new CreatableTopic()
             .setName(name)
@@ -322,6 +322,7 @@ final class InProcessClusterClient implements ClusterClient {
         ask(self, ApiKeys.CREATE_TOPICS, 7, request, CHANGE_MS + READ_MS);
     CreatableTopicResult result = answer.topics().iterator().next();
     check(result.errorCode(), result.errorMessage(), name);
+    return Math.max(1, result.numPartitions());
   }
 
   @Override

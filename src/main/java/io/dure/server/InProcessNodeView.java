@@ -11,6 +11,7 @@ import io.dure.broker.telemetry.ClientReport;
 import io.dure.console.Denial;
 import io.dure.console.NodeMetrics;
 import io.dure.console.NodeView;
+import io.dure.console.UserQuotas;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -279,6 +280,11 @@ final class InProcessNodeView implements NodeView {
         .stream()
         .map(InProcessNodeView::client)
         .toList();
+  }
+
+  @Override
+  public UserQuotas quotas() {
+    return new InProcessQuotas(handlers);
   }
 
   @Override

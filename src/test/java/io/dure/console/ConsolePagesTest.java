@@ -334,6 +334,56 @@ class ConsolePagesTest {
   }
 
   @Test
+  void writesReadsAndPartitionsCountAgainstQuotas() throws Exception {
+    node.brokers(1);
+    node.topic("orders", 2, 1);
+
+    post(
+        "/api/messages",
+        "topic=orders&key=k&value=" + "x".repeat(929),
+        OriginCheck.OUR_HEADER,
+        "1");
+    long read = get("/api/messages?topic=orders").body().length();
+    post("/api/topics", "topic=new", OriginCheck.OUR_HEADER, "1");
+    post("/api/topic/delete", "topic=orders&confirm=orders", OriginCheck.OUR_HEADER, "1");
+
+    assertThat(node.quotas.counted)
+        .isEqualTo(
+            Map.of(
+                "PRODUCE User:ANONYMOUS", 1_000L,
+                "CONSUME User:ANONYMOUS", read,
+                "PARTITIONS User:ANONYMOUS", 8L));
+  }
+
+  @Test
+  void requestBeyondQuotaIsRejectedWithTheWait() throws Exception {
+    node.brokers(1);
+    node.topic("orders", 2, 1);
+    for (UserQuotas.Kind kind : UserQuotas.Kind.values()) {
+      node.quotas.waitsMs.put(kind, 2_001L);
+    }
+
+    assertThat(
+            List.of(
+                get("/api/messages?topic=orders"),
+                get("/api/records?topic=orders"),
+                get("/api/record?topic=orders"),
+                post("/api/messages", "topic=orders&value=1", OriginCheck.OUR_HEADER, "1"),
+                post("/api/topics", "topic=new", OriginCheck.OUR_HEADER, "1"),
+                post(
+                    "/api/topic/delete",
+                    "topic=orders&confirm=orders",
+                    OriginCheck.OUR_HEADER,
+                    "1")))
+        .allSatisfy(response -> {
+          assertThat(response.statusCode()).isEqualTo(429);
+          assertThat(response.headers().firstValue("Retry-After")).contains("3");
+        });
+    assertThat(node.done).isEmpty();
+    assertThat(get("/api/topics").statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void aTopicIsDeletedOnlyWhenItsNameIsRepeated() throws Exception {
     node.brokers(1);
     node.topic("orders", 1, 1);

@@ -42,6 +42,7 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   volatile Optional<Long> certificateEndsMs = Optional.empty();
   final List<String> done = new CopyOnWriteArrayList<>();
   volatile List<Committed> committed = List.of(new Committed("orders", 0, 90));
+  final FakeQuotas quotas = new FakeQuotas();
   volatile int plannedMoves = 1;
   volatile List<Denial> denials = List.of();
 
@@ -219,6 +220,11 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   }
 
   @Override
+  public UserQuotas quotas() {
+    return quotas;
+  }
+
+  @Override
   public List<Throttled> throttled() {
     return List.of(new Throttled("producer_byte_rate", "user billing", 2.5));
   }
@@ -288,8 +294,9 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   }
 
   @Override
-  public void createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
+  public int createTopic(String name, int partitions, int replicas, Map<String, String> settings) {
     done.add("create " + name + " " + partitions + " " + replicas + " " + settings);
+    return partitions < 0 ? 6 : partitions;
   }
 
   @Override
