@@ -41,9 +41,15 @@ public final class AdminAccount {
 
   /** Returns why the cluster did not take the password; empty if it did. Blocks. */
   Optional<String> setPassword(String password) {
+    return setPassword(client, self, AdminFiles.ADMIN, password);
+  }
+
+  /** Like {@link #setPassword(String)}, for any user. */
+  public static Optional<String> setPassword(
+      NodeClient client, NodeId self, String user, String password) {
     for (ScramMechanism mechanism : ScramMechanism.values()) {
       // One request for each: Kafka refuses two credentials of one user in the same request.
-      Optional<String> refusal = setPassword(mechanism, password);
+      Optional<String> refusal = store(client, self, credential(user, mechanism, password));
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -51,10 +57,9 @@ public final class AdminAccount {
     return Optional.empty();
   }
 
-  private Optional<String> setPassword(ScramMechanism mechanism, String password) {
-    var request =
-        new AlterUserScramCredentialsRequestData()
-            .setUpsertions(List.of(credential(mechanism, password)));
+  private static Optional<String> store(
+      NodeClient client, NodeId self, ScramCredentialUpsertion credential) {
+    var request = new AlterUserScramCredentialsRequestData().setUpsertions(List.of(credential));
     Optional<AlterUserScramCredentialsResponseData> answer =
         client.ask(self, ApiKeys.ALTER_USER_SCRAM_CREDENTIALS, 0, request, ANSWER_MS);
     if (answer.isEmpty()) {
@@ -66,11 +71,12 @@ public final class AdminAccount {
         : Optional.of(WireError.of(result.errorCode()) + ", " + result.errorMessage());
   }
 
-  private static ScramCredentialUpsertion credential(ScramMechanism mechanism, String password) {
+  private static ScramCredentialUpsertion credential(
+      String user, ScramMechanism mechanism, String password) {
     byte[] salt = new byte[SALT_BYTES];
     new SecureRandom().nextBytes(salt);
     return new ScramCredentialUpsertion()
-        .setName(AdminFiles.ADMIN)
+        .setName(user)
         .setMechanism((byte) mechanism.code())
         .setIterations(ITERATIONS)
         .setSalt(salt)
