@@ -104,10 +104,11 @@ class ArchitectureTest {
     // The console knows its node through two interfaces of its own that the server implements.
     arrows.put("doctor", Set.of("base"));
     arrows.put("pki", Set.of());
+    arrows.put("config", Set.of());
     arrows.put("console", Set.of("base", "security", "metadata", "doctor"));
-    arrows.put("server", union(DATA, PROTOCOL, SHELL, Set.of("console", "pki")));
+    arrows.put("server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "pki")));
     // The command line is a client like any other: the launcher starts brokers, not it.
-    arrows.put("cli", Set.of("base", "security", "doctor", "pki"));
+    arrows.put("cli", Set.of("base", "config", "security", "doctor", "pki"));
     return arrows;
   }
 

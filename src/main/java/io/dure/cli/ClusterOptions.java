@@ -3,14 +3,12 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.cli.ClientPath.End;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
+import io.dure.config.ClientSettings;
+import io.dure.config.SettingsException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -29,6 +27,12 @@ public final class ClusterOptions {
   private static final int ANSWER_MS = 1_000;
 
   private static final String BOOTSTRAP_SERVERS = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
+
+  private static final String REQUEST_TIMEOUT = CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG;
+  private static final String API_TIMEOUT = CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG;
+
+  /** Clients require their overall timeout to cover a request and the producer's linger time. */
+  private static final int LINGER_MARGIN_MS = 100;
 
   private static final Pattern LOGIN_NAME = Pattern.compile("\\busername *= *\"?([^\" ;]+)");
 
@@ -86,6 +90,7 @@ public final class ClusterOptions {
     if (fromFile.isEmpty()) {
       clientFile = commandConfig.or(() -> LocalClientFile.find(bootstrap, !isGiven("--bootstrap")));
       fromFile = Optional.of(clientFile.map(ClusterOptions::read).orElse(Map.of()));
+      adoptTimeout(fromFile.get());
       String addresses = fromFile.get().getOrDefault(BOOTSTRAP_SERVERS, "").replace(" ", "");
       if (!addresses.isEmpty() && !isGiven("--bootstrap")) {
         bootstrap = addresses;
@@ -117,15 +122,30 @@ public final class ClusterOptions {
   }
 
   private static Map<String, String> read(Path file) {
-    var properties = new Properties();
-    try (Reader in = Files.newBufferedReader(file)) {
-      properties.load(in);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new CommandException("cannot read --command-config " + file + ": " + e);
+    try {
+      return ClientSettings.read(file.toString(), System.getenv());
+    } catch (SettingsException e) {
+      throw new CommandException("cannot read --command-config " + file + ": " + e.getMessage());
     }
-    var settings = new HashMap<String, String>();
-    properties.forEach((key, value) -> settings.put(key.toString(), value.toString()));
-    return settings;
+  }
+
+  /** Without {@code --timeout}, a command waits as long as the client file specifies. */
+  private void adoptTimeout(Map<String, String> file) {
+    if (!isGiven("--timeout")) {
+      timeoutMs =
+          millis(file, API_TIMEOUT)
+              .orElse(Math.max(timeoutMs, millis(file, REQUEST_TIMEOUT).orElse(0)));
+    }
+  }
+
+  private static Optional<Integer> millis(Map<String, String> file, String key) {
+    try {
+      return Optional.ofNullable(file.get(key)).map(Integer::valueOf);
+    } catch (NumberFormatException e) {
+      throw new CommandException(
+          "%s=%s in --command-config is not a number of milliseconds"
+              .formatted(key, file.get(key)));
+    }
   }
 
   /** Opens connections for requests that no Kafka client makes. */
@@ -187,7 +207,6 @@ public final class ClusterOptions {
     var settings = new HashMap<String, Object>();
     settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, "dure-cli");
     settings.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, Math.min(timeoutMs, 5_000));
-    settings.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, timeoutMs);
     settings.put(CommonClientConfigs.RECONNECT_BACKOFF_MAX_MS_CONFIG, 500);
     settings.put(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG, 20);
     settings.put("enable.metrics.push", false);
@@ -198,6 +217,10 @@ public final class ClusterOptions {
       settings.put(CommonClientConfigs.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, ANSWER_MS);
     }
     settings.putAll(connection());
+    int longestRequestMs = Math.max(Math.min(timeoutMs, 5_000), timeoutMs - LINGER_MARGIN_MS);
+    millis(connection(), REQUEST_TIMEOUT)
+        .ifPresent(ms -> settings.put(REQUEST_TIMEOUT, Math.min(ms, longestRequestMs)));
+    settings.put(API_TIMEOUT, timeoutMs);
     settings.put(BOOTSTRAP_SERVERS, bootstrap());
     return settings;
   }

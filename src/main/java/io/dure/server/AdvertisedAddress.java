@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 final class AdvertisedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(AdvertisedAddress.class);
   private static final List<String> WILDCARDS = List.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
+  private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1");
 
   private AdvertisedAddress() {}
 
@@ -35,7 +36,28 @@ final class AdvertisedAddress {
     return listener.advertised().isEmpty() && isWildcard(listener.address());
   }
 
-  private static boolean isWildcard(Endpoint listen) {
+  /** The canonical name of this machine; one of its addresses if the name does not resolve. */
+  static String machineName() {
+    try {
+      return InetAddress.getLocalHost().getCanonicalHostName();
+    } catch (IOException nameless) {
+      LOG.debug("this machine's name does not resolve", nameless);
+      return find();
+    }
+  }
+
+  /** Returns a warning if the advertised address does not lead to the default listener. */
+  static Optional<String> unreachableByDefault(ListenerConfig listener) {
+    return listener
+        .advertised()
+        .filter(address ->
+            address.port() != listener.address().port() || !LOOPBACK.contains(address.host()))
+        .map(address ->
+            "clients cannot reach the advertised address %s: listeners is not set, so this node listens on %s only. Set listeners=PLAINTEXT://:%d to accept connections on all interfaces"
+                .formatted(address, listener.address(), address.port()));
+  }
+
+  static boolean isWildcard(Endpoint listen) {
     return WILDCARDS.contains(listen.host());
   }
 

@@ -1,5 +1,7 @@
 package io.dure.server;
 
+import io.dure.config.SettingsException;
+import io.dure.config.SettingsFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,8 @@ final class Arguments {
         --config FILE    settings, key=value on each line
         --env            settings from variables, too: DURE_NUM_PARTITIONS, or KAFKA_… and KAFKA_CFG_… as Kafka's images have
         -c key=value     one setting; Kafka's names where the meaning is Kafka's
+        --defaults FILE, --default key=value
+                         settings that apply only if no other setting decides the same; the container image uses them
 
       Settings:
       """;
@@ -52,6 +56,7 @@ final class Arguments {
 
   private static final String ENVIRONMENT = "--env";
 
+  private final Map<String, String> defaults = new HashMap<>();
   private final Map<String, String> fromFile = new HashMap<>();
   private final Map<String, String> fromFlags = new HashMap<>();
 
@@ -110,12 +115,15 @@ final class Arguments {
         throw new ConfigException(flag + " needs a value, or is not known; see dure start --help");
       }
     }
-    var all = new HashMap<>(arguments.fromFile);
-    if (environment) {
-      all.putAll(EnvironmentSettings.read(variables));
-    }
-    all.putAll(arguments.fromFlags);
-    return VoterSettings.withMembers(all);
+    var sources =
+        new SettingSources(
+            arguments.defaults,
+            arguments.fromFile,
+            environment ? variables : Map.of(),
+            arguments.fromFlags);
+    Map<String, String> all = VoterSettings.withMembers(sources.combine(variables));
+    ZooKeeperSettings.rejectCluster(all);
+    return all;
   }
 
   private void take(String flag, String value) throws ConfigException {
@@ -123,26 +131,39 @@ final class Arguments {
     if (key != null) {
       fromFlags.put(key, value);
     } else if (flag.equals("-c")) {
-      pair(value);
+      pair(flag, value, fromFlags);
+    } else if (flag.equals("--default")) {
+      pair(flag, value, defaults);
+    } else if (flag.equals("--defaults")) {
+      defaults.putAll(read(flag, value));
     } else if (flag.equals("--config")) {
-      fromFile.putAll(SettingsFile.read(value));
+      fromFile.putAll(read(flag, value));
     } else {
       throw new ConfigException("unknown flag " + flag + "; see dure start --help");
     }
   }
 
-  private void pair(String pair) throws ConfigException {
+  private static Map<String, String> read(String flag, String file) throws ConfigException {
+    try {
+      return SettingsFile.read(file);
+    } catch (SettingsException e) {
+      throw new ConfigException("cannot read %s %s: %s".formatted(flag, file, e.getMessage()));
+    }
+  }
+
+  private static void pair(String flag, String pair, Map<String, String> into)
+      throws ConfigException {
     int equals = pair.indexOf('=');
     if (equals < 1) {
-      throw new ConfigException("-c " + pair + " is refused: it takes key=value");
+      throw new ConfigException(flag + " " + pair + " is refused: it takes key=value");
     }
     String key = pair.substring(0, equals).trim();
     Optional<String> similar = UnusedSettings.similar(key);
     if (similar.isPresent()) {
       throw new ConfigException(
-          "-c %s is refused: there is no setting %s; did you mean %s?"
-              .formatted(pair, key, similar.get()));
+          "%s %s is refused: there is no setting %s; did you mean %s?"
+              .formatted(flag, pair, key, similar.get()));
     }
-    fromFlags.put(key, pair.substring(equals + 1));
+    into.put(key, pair.substring(equals + 1));
   }
 }

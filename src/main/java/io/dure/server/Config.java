@@ -54,7 +54,9 @@ final class Config {
   }
 
   /** Checks all settings and throws at the first invalid one. */
-  static Config of(Map<String, String> asGiven) throws ConfigException {
+  static Config of(Map<String, String> written) throws ConfigException {
+    List<String> notices = new ArrayList<>();
+    Map<String, String> asGiven = LimitedSettings.limit(written, notices::add);
     var values = new HashMap<Setting<?>, Object>();
     var kafka = new KafkaListeners(asGiven);
     var read = new HashSet<String>();
@@ -91,13 +93,15 @@ final class Config {
     rest.keySet().removeAll(LARGER_UNITS.keySet());
     rest.keySet().removeAll(BrokerKeys.topicDefaultsByKey().keySet());
     List<String> withoutEffect = List.of();
-    List<String> notices = new ArrayList<>();
+    if (!asGiven.containsKey(Settings.LISTENERS.key())) {
+      AdvertisedAddress.unreachableByDefault(listeners.getFirst()).ifPresent(notices::add);
+    }
     if (!kafka.leftOut().isEmpty()) {
       notices.add(
           "listeners not opened, as controllers use the one of brokers: " + text(kafka.leftOut()));
     }
     if (!rest.isEmpty()) {
-      var unused = new UnusedSettings(rest);
+      var unused = new UnusedSettings(rest, kafka.all());
       withoutEffect = unused.keys();
       unused.lines().forEach(line -> notices.add("settings without effect here: " + line));
     }

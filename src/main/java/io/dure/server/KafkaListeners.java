@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
+import io.dure.config.SettingValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -144,6 +145,9 @@ final class KafkaListeners {
         name = Protocol.PLAINTEXT.name();
       }
       Endpoint address = setting.read(colon < 0 ? item : item.substring(colon + 3));
+      if (told) {
+        address = advertised(name, item, address);
+      }
       if (addresses.put(name, new Address(item.strip(), address)) != null) {
         throw refused(
             setting.key(),
@@ -151,7 +155,24 @@ final class KafkaListeners {
                 .formatted(PROTOCOLS));
       }
     }
+    if (addresses.isEmpty() && !told) {
+      throw refused(setting.key(), "at least one listener is required");
+    }
     return addresses;
+  }
+
+  /** As in Kafka, an empty host is this machine's name, and a wildcard is not an address. */
+  private Endpoint advertised(String name, String item, Endpoint address) throws ConfigException {
+    if (item.strip().matches("(.*://)?:\\d+")) {
+      return new Endpoint(AdvertisedAddress.machineName(), address.port());
+    }
+    if (AdvertisedAddress.isWildcard(address) && !controllers.contains(name)) {
+      throw refused(
+          Settings.ADVERTISED_LISTENERS.key(),
+          "clients cannot connect to %s; advertise a host name or an address of this machine"
+              .formatted(address.host()));
+    }
+    return address;
   }
 
   private Protocol protocolOf(String listener) throws ConfigException {
@@ -194,13 +215,7 @@ final class KafkaListeners {
   }
 
   private static List<String> items(String value) {
-    List<String> items = new ArrayList<>();
-    for (String item : value.toUpperCase(Locale.ROOT).split(",", -1)) {
-      if (!item.isBlank()) {
-        items.add(item.strip());
-      }
-    }
-    return items;
+    return SettingValues.items(value.toUpperCase(Locale.ROOT));
   }
 
   // ---- brokers

@@ -1,8 +1,10 @@
 package io.dure.server;
 
+import io.dure.net.login.Mechanism;
 import io.dure.net.tls.TlsSettings;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,6 +54,16 @@ final class ListenerSettings {
   Optional<String> text(String key) {
     used.add(key);
     return own(key).or(() -> Optional.ofNullable(given.get(key)));
+  }
+
+  /** Like {@link #text(String)}; a value for the mechanism wins over one for the listener. */
+  Optional<String> text(Mechanism mechanism, String key) {
+    Optional<String> general = text(key);
+    return own(mechanism.saslName().toLowerCase(Locale.ROOT) + "." + key).or(() -> general);
+  }
+
+  String name() {
+    return listener.name();
   }
 
   /** Returns the value that was given, or the default. */

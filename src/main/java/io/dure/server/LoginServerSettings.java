@@ -97,6 +97,15 @@ final class LoginServerSettings {
           .text(mechanism.saslName().toLowerCase(Locale.ROOT) + "." + JAAS_KEY)
           .ifPresent(text -> jaas.put(mechanism, text));
     }
+    Optional<String> jaasFile = settings.text(JaasFile.KEY);
+    if (jaasFile.isPresent() && !jaas.keySet().containsAll(mechanisms)) {
+      JaasFile.read(jaasFile.get(), settings.name())
+          .forEach((mechanism, text) -> {
+            if (mechanisms.contains(mechanism)) {
+              jaas.putIfAbsent(mechanism, text);
+            }
+          });
+    }
     Optional<Mechanism> betweenBrokers = settings.get(MECHANISM_BETWEEN_BROKERS);
     Optional<String> ofControllers = settings.text(CONTROLLER_MECHANISM);
     if (betweenBrokers.isEmpty() && ofControllers.isPresent()) {
@@ -111,9 +120,20 @@ final class LoginServerSettings {
         jaas,
         withTokens ? TokenServerSettings.read(settings) : Map.of(),
         betweenBrokers,
-        settings.get(MAX_SESSION_MS),
+        maxSessionMs(settings, mechanisms),
         settings.get(MAX_RECEIVE_BYTES),
         settings.get(FAILURE_DELAY_MS));
+  }
+
+  /** A listener has one session lifetime: the shortest that any of its mechanisms has. */
+  private static long maxSessionMs(ListenerSettings settings, List<Mechanism> mechanisms)
+      throws ConfigException {
+    List<Long> limits = new ArrayList<>();
+    for (Mechanism mechanism : mechanisms) {
+      Optional<String> given = settings.text(mechanism, MAX_SESSION_MS.key());
+      limits.add(MAX_SESSION_MS.read(given.orElse(MAX_SESSION_MS.defaultValue())));
+    }
+    return limits.stream().filter(ms -> ms > 0).min(Long::compare).orElse(0L);
   }
 
   /**

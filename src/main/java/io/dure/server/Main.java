@@ -35,7 +35,8 @@ public final class Main {
           Config.of(
               SecureSettings.complete(
                   Arguments.settings(arguments, System.getenv()), System.getenv()));
-      new Server(config, System.out::println).run();
+      new Server(config, ReadyFile.writer(config, System.getenv()).andThen(System.out::println))
+          .run();
     } catch (ConfigException | DiskException e) {
       System.err.println("dure: " + e.getMessage());
       Runtime.getRuntime().halt(1);

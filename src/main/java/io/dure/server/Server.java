@@ -92,6 +92,7 @@ final class Server {
   private final Membership membership;
   private final OnlyVoterCheck onlyVoterCheck;
   private final NodeStarter starter;
+  private final InitialResources initialResources;
 
   private volatile Optional<Node> node = Optional.empty();
   private volatile Optional<ApiHandlers> handlers = Optional.empty();
@@ -108,6 +109,7 @@ final class Server {
     this.config = config;
     this.announce = announce;
     memory = new MemoryAccounts(MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()));
+    initialResources = new InitialResources(config);
     disk = FileDisk.open(Path.of(config.get(Settings.LOG_DIRS)));
     DivergedMarker.rejectIfPresent(disk, disk.root().toString());
     security = ServerSecurity.open(config, disk, clock);
@@ -352,8 +354,12 @@ final class Server {
       identity.releaseClaim();
       openForRequests();
       log.info("serving after {} ms", clock.nowMs() - startedMs);
+      NodeClient nodes = client.orElseThrow();
       security.start(
-          client.orElseThrow(), identity.node(), identity.address(), () -> post(this::announce));
+          nodes,
+          identity.node(),
+          identity.address(),
+          () -> initialResources.create(nodes, identity.node(), () -> post(this::announce)));
     }
   }
 

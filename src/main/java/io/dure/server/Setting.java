@@ -1,7 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
-import java.util.ArrayList;
+import io.dure.config.SettingValues;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,6 +13,7 @@ import java.util.TreeSet;
  *
  * @param range the allowed values, for messages and documentation
  * @param defaultValue as text; empty if it is determined at the start
+ * @param bounds empty unless the value is a number
  */
 record Setting<T>(
     String key,
@@ -21,7 +22,22 @@ record Setting<T>(
     String range,
     String defaultValue,
     String text,
-    Reader<T> reader) {
+    Reader<T> reader,
+    Optional<Bounds> bounds) {
+  /** The smallest and the largest value of a number. */
+  record Bounds(long min, long max) {}
+
+  Setting(
+      String key,
+      Type type,
+      String unit,
+      String range,
+      String defaultValue,
+      String text,
+      Reader<T> reader) {
+    this(key, type, unit, range, defaultValue, text, reader, Optional.empty());
+  }
+
   /** The type as DescribeConfigs returns it, with Kafka's code. */
   enum Type {
     BOOLEAN(1),
@@ -84,7 +100,8 @@ record Setting<T>(
         min + " to " + max,
         Integer.toString(defaultValue),
         text,
-        value -> (int) readWhole(value, min, max));
+        value -> (int) readWhole(value, min, max),
+        Optional.of(new Bounds(min, max)));
   }
 
   static Setting<Long> number(
@@ -96,7 +113,8 @@ record Setting<T>(
         min + " to " + max,
         Long.toString(defaultValue),
         text,
-        value -> readWhole(value, min, max));
+        value -> readWhole(value, min, max),
+        Optional.of(new Bounds(min, max)));
   }
 
   /** A number for which -1, Kafka's value for "none", stands for {@code none}. */
@@ -110,7 +128,8 @@ record Setting<T>(
         "-1, " + number.range(),
         number.defaultValue(),
         text,
-        value -> value.strip().equals("-1") ? (Long) none : number.reader().read(value));
+        value -> value.strip().equals("-1") ? (Long) none : number.reader().read(value),
+        number.bounds());
   }
 
   private static long readWhole(String value, long min, long max) throws ConfigException {
@@ -176,17 +195,7 @@ record Setting<T>(
   }
 
   static Setting<List<String>> list(String key, String range, String text) {
-    return new Setting<>(key, Type.LIST, "", range, "", text, Setting::readList);
-  }
-
-  private static List<String> readList(String value) {
-    var items = new ArrayList<String>();
-    for (String item : value.split(",", -1)) {
-      if (!item.isBlank()) {
-        items.add(item.trim());
-      }
-    }
-    return items;
+    return new Setting<>(key, Type.LIST, "", range, "", text, SettingValues::items);
   }
 
   /**

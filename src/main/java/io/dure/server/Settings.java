@@ -328,6 +328,8 @@ final class Settings {
           LOG_DIRS,
           CLUSTER,
           JOIN,
+          InitialTopics.SETTING,
+          InitialUsers.SETTING,
           SecureSettings.SECURE,
           SecureSettings.JOIN_TOKEN,
           SecureSettings.HOSTS,

@@ -4,6 +4,7 @@ import static io.dure.server.Setting.list;
 import static io.dure.server.Setting.number;
 import static io.dure.server.Setting.text;
 
+import io.dure.net.login.Mechanism;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,7 +95,8 @@ final class TokenServerSettings {
   static Map<String, String> read(ListenerSettings settings) throws ConfigException {
     var given = new HashMap<String, String>();
     for (Setting<?> setting : OF_KAFKA) {
-      String value = settings.text(setting.key()).orElse(setting.defaultValue());
+      String value =
+          settings.text(Mechanism.OAUTHBEARER, setting.key()).orElse(setting.defaultValue());
       if (value.isBlank() && NEEDED.contains(setting)) {
         throw new ConfigException(
             "sasl.enabled.mechanisms has OAUTHBEARER, which needs %s: %s"

@@ -38,18 +38,24 @@ final class UnusedSettings {
           Map.entry("controller.listener.names", NO_ROLES),
           Map.entry("controller.quorum.voters", MEMBERS),
           Map.entry("controller.quorum.bootstrap.servers", MEMBERS),
-          Map.entry("zookeeper.connect", MEMBERS),
+          Map.entry(
+              "zookeeper.connect",
+              "brokers do not find each other through ZooKeeper; for a cluster of several, "
+                  + MEMBERS),
           Map.entry(
               "allow.everyone.if.no.acl.found",
               "access lists are off (authorizer.class.name): everybody may do everything"),
-          Map.entry("broker.id", "a node's number is node.id (--node)"),
-          Map.entry("log.dir", "the data folder is log.dirs (--data)"),
-          Map.entry("metadata.log.dir", "the metadata are in the data folder, too"),
-          Map.entry("host.name", "the address is listeners (--listen)"),
-          Map.entry("port", "the address is listeners (--listen)"),
           Map.entry(
-              "advertised.host.name", "the address told is advertised.listeners (--advertise)"),
-          Map.entry("advertised.port", "the address told is advertised.listeners (--advertise)"),
+              "broker.id",
+              "the node keeps the id that node.id or its existing data directory specifies; remove"
+                  + " broker.id, or start with an empty data directory to apply it"),
+          Map.entry("cluster.id", "a cluster generates its own id when it is founded"),
+          Map.entry("log.dir", "log.dirs takes precedence"),
+          Map.entry("host.name", "listeners takes precedence"),
+          Map.entry("port", "listeners takes precedence"),
+          Map.entry("advertised.host.name", "advertised.listeners takes precedence"),
+          Map.entry("advertised.port", "advertised.listeners takes precedence"),
+          Map.entry(JaasFile.KEY, "no listener uses SASL"),
           Map.entry("offsets.topic.replication.factor", OWN_TOPICS),
           Map.entry("transaction.state.log.replication.factor", OWN_TOPICS),
           Map.entry("transaction.state.log.min.isr", OWN_TOPICS),
@@ -80,14 +86,16 @@ final class UnusedSettings {
   /**
    * @param rest settings that no other part of the broker has read
    */
-  UnusedSettings(Map<String, String> rest) throws ConfigException {
+  UnusedSettings(Map<String, String> rest, List<KafkaListeners.Listener> listeners)
+      throws ConfigException {
+    var protective = new RefusedSettings(listeners);
     List<String> refused = new ArrayList<>();
     for (Map.Entry<String, String> setting : new TreeMap<>(rest).entrySet()) {
       String key = setting.getKey();
       if (isNamedElsewhere(key) || kafka.isDefault(key, setting.getValue())) {
         continue;
       }
-      if (RefusedSettings.has(key)) {
+      if (protective.has(key, setting.getValue())) {
         refused.add(key);
       } else {
         keys.add(key);
@@ -95,7 +103,7 @@ final class UnusedSettings {
       }
     }
     if (!refused.isEmpty()) {
-      throw new ConfigException(RefusedSettings.refusal(refused));
+      throw new ConfigException(protective.refusal(refused));
     }
   }
 
@@ -110,6 +118,9 @@ final class UnusedSettings {
     String known = ADVICE.get(key);
     if (known != null) {
       return known;
+    }
+    if (RefusedSettings.isForClients(key)) {
+      return "a client's setting, which a broker does not use";
     }
     if (BrokerKeys.find(key).isPresent()) {
       return "set while brokers run: " + DURE + " config set broker all KEY=VALUE";

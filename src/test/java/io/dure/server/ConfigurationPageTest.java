@@ -17,6 +17,38 @@ import org.junit.jupiter.api.Test;
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("docs/configuration.md");
 
+  private static final String KAFKA_FILES =
+      """
+
+      ## Files written for Kafka
+
+      `--config` reads Kafka's `server.properties`. A setting that decides identity, membership, the data directory, an address or a
+      secret is applied or rejected. Any other setting without effect is reported once at the start, unless it has Kafka's default.
+
+      | setting | effect |
+      |---|---|
+      | `broker.id` | `node.id`. The two must not differ |
+      | `log.dir` | `log.dirs`, if that is not set |
+      | `metadata.log.dir`, `cordoned.log.dirs`, several `log.dirs` | rejected, as a node has one data directory; `metadata.log.dir` may name that one |
+      | `host.name`, `port` | the listener, if `listeners` is not set |
+      | `advertised.host.name`, `advertised.port` | the advertised address, if `advertised.listeners` is not set |
+      | `advertised.listeners` | an empty host is the machine's name; `0.0.0.0` is rejected |
+      | no `listeners` | 127.0.0.1:9092, where Kafka listens on all interfaces; a warning if the advertised address does not lead there |
+      | `zookeeper.connect` | a single broker starts. With a replication factor above 1 and neither `cluster` nor `join`, it is rejected |
+      | `config.providers` | Kafka's providers for variables, files and directories, with their parameters. A reference without a value is rejected |
+      | `java.security.auth.login.config`, also as a system property | a JAAS file, whose section `LISTENER.KafkaServer` or `KafkaServer` has the users of mechanisms without `sasl.jaas.config` |
+      | a size, count or interval outside the allowed range | the nearest allowed value, with a warning. Ids and numbers of partitions and replicas are rejected instead |
+      | security settings that would have no effect | rejected: `ssl.…` without a TLS listener, `sasl.…` without a SASL listener, `super.users` without an authorizer, policies |
+
+      Files for brokers and for `--command-config` have the same format: Java properties in UTF-8, with comments in any encoding.
+      Values are trimmed, and config providers work in both.
+
+      Earlier releases ignored `broker.id`, `log.dir` and a container's mounted `server.properties`. A single broker whose data
+      directory belongs to node 1 keeps that id in spite of `broker.id`, with a warning; a member of a cluster is rejected until
+      `broker.id` matches its directory. If the configured directory has no data and the default one has, the start is rejected: move
+      the data, or choose one of the two with `--data`.
+      """;
+
   @Test
   void thePageMatchesTheDeclarations() throws IOException {
     String page = page();
@@ -34,6 +66,9 @@ class ConfigurationPageTest {
         .filteredOn(setting -> !LoginServerSettings.OF_KAFKA.contains(setting))
         .filteredOn(setting -> !TokenServerSettings.OF_KAFKA.contains(setting))
         .filteredOn(setting -> !QuotaServerSettings.OF_KAFKA.contains(setting))
+        // These two stand for variables of Kafka's images.
+        .filteredOn(setting -> !setting.equals(InitialTopics.SETTING))
+        .filteredOn(setting -> !setting.equals(InitialUsers.SETTING))
         .hasSizeLessThanOrEqualTo(64);
   }
 
@@ -50,10 +85,8 @@ class ConfigurationPageTest {
         `./dure start -c key=value`, or in a file with `--config`. Besides these, every default of topics' settings below may be
         given (also as `log.retention.minutes`, `log.retention.hours`, `log.roll.hours`).
 
-        A file written for Apache Kafka may be used as it is (`--config server.properties`). Of its settings that have no effect here each is told once at
-        the start, with what to do instead; those that say what Kafka does by default are not told. Two kinds are refused: what would protect the cluster and has no effect
-        beside the other settings (`ssl.…` without a listener `SSL://`, `sasl.…` without `SASL_SSL://`, `super.users` without `authorizer.class.name`, policies), and a name
-        given by `-c` that is one slip away from a setting's. Settings for TLS and logins may be given for one listener alone: `listener.name.NAME.KEY`.
+        Settings for TLS and SASL may be given for one listener: `listener.name.NAME.KEY`. A name that is given with `-c` and closely
+        resembles a setting's name is rejected. See also [Files written for Kafka](#files-written-for-kafka).
 
         | key | default | allowed | |
         |---|---|---|---|
@@ -64,6 +97,7 @@ class ConfigurationPageTest {
           "| `%s` | %s | %s | %s |%n"
               .formatted(setting.key(), code(value), setting.range(), setting.text()));
     }
+    page.append(KAFKA_FILES);
     section(
         page,
         "Of brokers, while they run",

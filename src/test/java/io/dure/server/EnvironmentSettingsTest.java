@@ -104,7 +104,7 @@ class EnvironmentSettingsTest {
   @Test
   void dashesAndUnderscoresAreWrittenAsInKafkasImages() throws Exception {
     assertThat(EnvironmentSettings.read(Map.of("KAFKA_A_B__C___D", "x")))
-        .containsOnly(Map.entry("a.b-c_d", "x"));
+        .containsOnly(Map.entry("a.b_c-d", "x"));
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.dure.server;
+package io.dure.config;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -18,35 +18,36 @@ import java.util.Properties;
  * Reads a file of settings, {@code key=value} on each line, in UTF-8 or the encoding of its byte
  * order mark. Comments may be in any encoding.
  */
-final class SettingsFile {
+public final class SettingsFile {
   private static final char MARK = '\ufeff';
 
   private SettingsFile() {}
 
-  static Map<String, String> read(String name) throws ConfigException {
+  /** Returns the settings as they are written; see {@link SettingValues}. */
+  public static Map<String, String> read(String name) throws SettingsException {
     var properties = new Properties();
     try {
       byte[] bytes = Files.readAllBytes(Path.of(name));
-      properties.load(new StringReader(text(name, bytes)));
+      properties.load(new StringReader(text(bytes)));
     } catch (NoSuchFileException e) {
-      throw new ConfigException("cannot read --config " + name + ": there is no such file");
+      throw new SettingsException("there is no such file");
     } catch (AccessDeniedException e) {
-      throw new ConfigException("cannot read --config " + name + ": this user may not read it");
+      throw new SettingsException("this user may not read it");
     } catch (IOException | IllegalArgumentException e) {
-      throw new ConfigException("cannot read --config " + name + ": " + e.getMessage());
+      throw new SettingsException(String.valueOf(e.getMessage()));
     }
     var settings = new HashMap<String, String>();
     properties.forEach((key, value) -> settings.put(key.toString(), value.toString()));
     return settings;
   }
 
-  private static String text(String name, byte[] bytes) throws ConfigException {
+  private static String text(byte[] bytes) throws SettingsException {
     Charset charset = charset(bytes);
     try {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
       return text.isEmpty() || text.charAt(0) != MARK ? text : text.substring(1);
     } catch (CharacterCodingException e) {
-      return withoutComments(name, new String(bytes, StandardCharsets.ISO_8859_1));
+      return withoutComments(new String(bytes, StandardCharsets.ISO_8859_1));
     }
   }
 
@@ -65,16 +66,15 @@ final class SettingsFile {
    * Removes comments, which may be in any encoding. Refuses settings that are not ASCII here: with
    * a wrong encoding, a data folder would get another name.
    */
-  private static String withoutComments(String name, String text) throws ConfigException {
+  private static String withoutComments(String text) throws SettingsException {
     var settings = new StringBuilder();
     int number = 0;
     for (String line : text.lines().toList()) {
       number++;
       boolean comment = line.stripLeading().startsWith("#") || line.stripLeading().startsWith("!");
       if (!comment && line.chars().anyMatch(letter -> letter > 0x7f)) {
-        throw new ConfigException(
-            "cannot read --config %s: line %d is not in UTF-8; save the file as UTF-8"
-                .formatted(name, number));
+        throw new SettingsException(
+            "line %d is not in UTF-8; save the file as UTF-8".formatted(number));
       }
       settings.append(comment ? "" : line).append('\n');
     }

@@ -1,4 +1,4 @@
-package io.dure.server;
+package io.dure.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,12 +32,12 @@ class SettingsFileTest {
 
     assertThat(read("# 파티션\nnum.partitions=4\n", korean)).isEqualTo(Map.of("num.partitions", "4"));
     assertThatThrownBy(() -> read("num.partitions=4\nlog.dirs=/데이터\n", korean))
-        .isInstanceOf(ConfigException.class)
+        .isInstanceOf(SettingsException.class)
         .hasMessageContaining("line 2 is not in UTF-8");
   }
 
   private Map<String, String> read(String text, Charset charset)
-      throws IOException, ConfigException {
+      throws IOException, SettingsException {
     Path file = Files.write(folder.resolve("node.properties"), text.getBytes(charset));
     return SettingsFile.read(file.toString());
   }

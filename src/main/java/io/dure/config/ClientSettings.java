@@ -1,0 +1,89 @@
+package io.dure.config;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.JaasContext;
+
+/**
+ * Reads a client's configuration file, and checks the settings whose errors a Kafka client reports
+ * only as a timeout or without naming the setting.
+ */
+public final class ClientSettings {
+  /** The system property that names a JAAS file. */
+  public static final String JAAS_FILE = "java.security.auth.login.config";
+
+  private static final String PROTOCOL = "security.protocol";
+  private static final String MECHANISM = "sasl.mechanism";
+  private static final String JAAS = "sasl.jaas.config";
+
+  private static final List<String> PROTOCOLS =
+      List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
+  private static final List<String> MECHANISMS =
+      List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER", "GSSAPI");
+
+  private static final String JAAS_FORM =
+      "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"NAME\""
+          + " password=\"PASSWORD\";";
+
+  private ClientSettings() {}
+
+  /** Returns the settings of the file, with config providers applied. */
+  public static Map<String, String> read(String file, Map<String, String> variables)
+      throws SettingsException {
+    Map<String, String> settings = SettingValues.resolve(SettingsFile.read(file), variables);
+    String protocol = settings.getOrDefault(PROTOCOL, "PLAINTEXT");
+    requireOneOf(PROTOCOL, protocol, PROTOCOLS);
+    if (protocol.startsWith("SASL_")) {
+      checkLogin(protocol, settings);
+    }
+    return settings;
+  }
+
+  private static void requireOneOf(String key, String value, List<String> allowed)
+      throws SettingsException {
+    if (!allowed.contains(value)) {
+      throw new SettingsException(
+          "%s=%s is invalid; use exactly one of %s"
+              .formatted(key, value, String.join(", ", allowed)));
+    }
+  }
+
+  private static void checkLogin(String protocol, Map<String, String> settings)
+      throws SettingsException {
+    String jaas = settings.getOrDefault(JAAS, "");
+    if (!jaas.isEmpty()) {
+      checkJaas(jaas);
+    } else if (settings.containsKey(JAAS) || System.getProperty(JAAS_FILE) == null) {
+      throw new SettingsException(
+          "%s=%s requires %s, such as: %s".formatted(PROTOCOL, protocol, JAAS, JAAS_FORM));
+    }
+    if (settings.containsKey(MECHANISM)) {
+      requireOneOf(MECHANISM, settings.get(MECHANISM), MECHANISMS);
+    } else if (!jaas.isEmpty() && !jaas.contains("Krb5")) {
+      throw new SettingsException(
+          "%s is missing, and its default is Kerberos; set it to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
+              .formatted(MECHANISM));
+    }
+  }
+
+  /** The parser's own message is not shown: it can quote a part of the password. */
+  private static void checkJaas(String jaas) throws SettingsException {
+    String outsideQuotes = jaas.replaceAll("\"(?:[^\"\\\\]|\\\\.)*+\"", "");
+    for (char each : outsideQuotes.toCharArray()) {
+      if (each > 0x7f && !Character.isLetterOrDigit(each)) {
+        throw new SettingsException(
+            "%s contains the character U+%04X outside a quoted value; use plain spaces and quotation marks"
+                .formatted(JAAS, (int) each));
+      }
+    }
+    try {
+      JaasContext.loadClientContext(Map.of(JAAS, new Password(jaas)));
+    } catch (KafkaException | IllegalArgumentException e) {
+      throw new SettingsException(
+          "%s cannot be parsed; it takes one login module with quoted values and a final semicolon, such as: %s"
+              .formatted(JAAS, JAAS_FORM));
+    }
+  }
+}

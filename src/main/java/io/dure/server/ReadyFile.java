@@ -1,0 +1,50 @@
+package io.dure.server;
+
+import io.dure.net.tls.TlsSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file from which the image's health check learns that the broker has started, and where its
+ * console is. It has one line: the process id, and {@code HOST:PORT} or {@code off}.
+ */
+final class ReadyFile {
+  static final String VARIABLE = "DURE_READY_FILE";
+
+  private static final Pattern READY = Pattern.compile("^ready .* console=(\\S+)");
+
+  private ReadyFile() {}
+
+  /** Returns a consumer of the broker's output lines that writes the file at the ready line. */
+  static Consumer<String> writer(Config config, Map<String, String> variables) {
+    String file = variables.getOrDefault(VARIABLE, "");
+    return line -> {
+      Matcher ready = READY.matcher(line);
+      if (!file.isEmpty() && ready.find()) {
+        write(Path.of(file), requiresCertificate(config) ? "off" : ready.group(1));
+      }
+    };
+  }
+
+  /** The health check has no client certificate, so it cannot use such a console. */
+  private static boolean requiresCertificate(Config config) {
+    Map<String, String> ssl =
+        config.listeners().getFirst().tls().map(TlsSettings::ssl).orElse(Map.of());
+    return "required".equalsIgnoreCase(ssl.get(TlsServerSettings.CLIENT_AUTH.key()));
+  }
+
+  private static void write(Path file, String console) {
+    try {
+      Files.writeString(file, ProcessHandle.current().pid() + " " + console + "\n");
+    } catch (IOException e) {
+      LoggerFactory.getLogger(ReadyFile.class)
+          .warn("the health check will fail: cannot write {}: {}", file, e.toString());
+    }
+  }
+}
