@@ -18,7 +18,8 @@ make_image() {
   system_of_image "$base" "$work"
   cp -a "$PROGRAM" "$program/opt/dure"
   ln -s /opt/dure/bin/dure "$program/usr/bin/dure"
-  cp "$ROOT/packaging/image/entrypoint" "$ROOT/packaging/image/healthy" "$program/opt/dure/bin/"
+  cp "$ROOT"/packaging/image/{entrypoint,healthy,kafka-probe} "$program/opt/dure/bin/"
+  link_kafka_tools "$program"
   chmod 755 "$program"/opt/dure/bin/*
   mkdir -p "$program/etc/dure"
   cp "$ROOT/packaging/image/dure.properties" "$program/etc/dure/"
@@ -27,6 +28,17 @@ make_image() {
   tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$OF_TIME" -C "$work/image" \
     oci-layout index.json manifest.json blobs > "$1"
   rm -rf "$work"
+}
+
+# link_kafka_tools DIRECTORY: the tools that health checks call, at the paths that Kafka's images have.
+link_kafka_tools() {
+  local tool path
+  mkdir -p "$1/opt/kafka/bin" "$1/opt/bitnami/kafka/bin"
+  for tool in kafka-topics kafka-broker-api-versions; do
+    for path in "usr/bin/$tool" {usr,opt/kafka,opt/bitnami/kafka}"/bin/$tool.sh"; do
+      ln -s /opt/dure/bin/kafka-probe "$1/$path"
+    done
+  done
 }
 
 fetch_packages() {
@@ -43,10 +55,10 @@ system_of_image() {
     dpkg-deb -x "$package" "$folder"
   done
   rm -rf "$folder/usr/share/man" "$folder/usr/share/lintian" "$folder"/usr/lib/*-linux-gnu/gconv
-  mkdir -p "$folder"/{etc,tmp,proc,sys,dev,opt,usr/bin,var/lib/dure,var/lib/kafka/data,bitnami/kafka}
+  mkdir -p "$folder"/{etc,tmp,proc,sys,dev,opt,usr/bin,var/lib/dure,var/lib/kafka/data,bitnami/kafka,kafka}
   [[ -x "$folder/bin/busybox" ]] || die 'busybox is missing in its package'
   local name
-  for name in sh cat ls grep sed readlink wget mkdir ps kill sleep env id df du head tail; do
+  for name in sh cat ls grep sed readlink wget mkdir ps kill sleep env id df du head tail rm nc hostname awk cut tr; do
     ln -sf busybox "$folder/bin/$name"
   done
   printf 'root:x:0:0:root:/:/bin/sh\ndure:x:%d:%d:dure:/var/lib/dure:/bin/sh\n' "$IMAGE_USER" "$IMAGE_USER" > "$folder/etc/passwd"
@@ -61,11 +73,11 @@ layer() {
   file="$(mktemp -p "$2")"
   {
     tar -c --sort=name --owner=0 --group=0 --numeric-owner "--mtime=$OF_TIME" --exclude=./var/lib/dure --exclude=./var/lib/kafka \
-      --exclude=./bitnami -C "$1" .
+      --exclude=./bitnami --exclude=./kafka -C "$1" .
   } > "$file.tar"
   if [[ -d "$1/bitnami" ]]; then
     tar -r --owner="$IMAGE_USER" --group="$IMAGE_USER" --numeric-owner --sort=name "--mtime=$OF_TIME" -f "$file.tar" -C "$1" \
-      ./var/lib/dure ./var/lib/kafka ./bitnami
+      ./var/lib/dure ./var/lib/kafka ./bitnami ./kafka
   fi
   diff="$(sha256sum < "$file.tar" | cut -d' ' -f1)"
   gzip -n -9 < "$file.tar" > "$file"
