@@ -1,0 +1,90 @@
+package io.dure.it;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** One file of the operator corpus; its README describes the format. */
+final class CorpusCase {
+  /** The ports of Kafka's examples, with the host in front of them if there is one. */
+  private static final Pattern PORT = Pattern.compile("(?:([\\w.-]+):)?\\b([1-4]?909\\d|9080)\\b");
+
+  /** The lines of one container, with those of {@code [all]} first, and its files by path. */
+  record Service(String name, List<String> lines, Map<String, StringBuilder> files) {
+    /** Returns the arguments of all lines that begin with the word. */
+    List<String> all(String word) {
+      return lines.stream()
+          .filter(line -> line.startsWith(word + " "))
+          .map(line -> line.substring(word.length() + 1))
+          .toList();
+    }
+  }
+
+  private final List<Service> services = new ArrayList<>();
+  private final Map<String, Integer> ports = new HashMap<>();
+
+  CorpusCase(Path file) throws IOException {
+    var shared = new Service("", new ArrayList<>(), new LinkedHashMap<>());
+    Service service = shared;
+    String path = "";
+    for (String line : Files.readAllLines(file)) {
+      if (line.startsWith("[container ")) {
+        service =
+            new Service(
+                argument(line),
+                new ArrayList<>(shared.lines()),
+                new LinkedHashMap<>(shared.files()));
+        services.add(service);
+        path = "";
+      } else if (line.startsWith("[file ")) {
+        path = argument(line);
+        service.files().put(path, new StringBuilder());
+      } else if (!path.isEmpty()) {
+        service.files().computeIfAbsent(path, _ -> new StringBuilder()).append(line).append('\n');
+      } else if (!line.isBlank() && !line.startsWith("#") && !line.equals("[all]")) {
+        if (!line.matches("[A-Z_0-9]+=.*|(volume|secret|command|expect) .*")) {
+          throw new IllegalArgumentException(file + ": unknown line: " + line);
+        }
+        service.lines().add(line);
+      }
+    }
+  }
+
+  private static String argument(String header) {
+    return header.substring(header.indexOf(' ') + 1, header.length() - 1);
+  }
+
+  List<Service> services() {
+    return services;
+  }
+
+  /** The loopback address that stands for a container's or the machine's own. */
+  String address(String host) {
+    int index = services.stream().map(Service::name).toList().indexOf(host);
+    return "127.0.0." + (index + 2);
+  }
+
+  /**
+   * Replaces the usual ports with free ones. The containers share one network, so each has its own
+   * replacements; those of {@code localhost} belong to the machine if there are several containers.
+   */
+  String withFreePorts(Service reader, String text) {
+    return PORT.matcher(text)
+        .replaceAll(match -> {
+          String host = match.group(1) == null ? "" : match.group(1);
+          boolean named =
+              services.stream().anyMatch(each -> each.name().equals(host))
+                  || (host.equals("localhost") && services.size() > 1);
+          String owner = named ? host : reader.name();
+          int port = ports.computeIfAbsent(owner + ":" + match.group(2), _ -> FreePorts.next());
+          return Matcher.quoteReplacement(host.isEmpty() ? "" : host + ":") + port;
+        });
+  }
+}
