@@ -14,7 +14,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.console.login.FakeAccounts;
 import io.dure.console.login.Visitor;
+import io.dure.metadata.MetadataRecord.AclCreated;
+import io.dure.security.Acl;
 import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -111,6 +115,26 @@ class DenialApiTest {
         .contains("\"node\":2", "\"name\":\"orders\"", "\"hidden\":3", "--write TOPIC")
         .doesNotContain("secret");
     assertThat(list("root")).contains("secrets", "secret-group", "secret-id", "\"hidden\":0");
+  }
+
+  @Test
+  void removalOfDenyRuleIsSuggestedWhileItExists() {
+    var rule =
+        new Acl(
+            ResourcePattern.prefixed(TOPIC, "ord"),
+            "User:app",
+            "10.0.0.7",
+            READ,
+            PermissionType.DENY);
+    node.denials =
+        List.of(
+            new Denial("User:app", "10.0.0.7", READ, TOPIC, "orders", Optional.of(rule), 1, 0, 0));
+    assertThat(list("root")).contains("\"rule\":\"DENY READ TOPIC ord*", "\"suggestions\":[]");
+
+    node.apply(new AclCreated(rule));
+    accounts.allow("ann", DESCRIBE, TOPIC, "orders");
+    assertThat(list("ann"))
+        .contains("./dure acl remove app read topic 'ord*' --deny --from 10.0.0.7");
   }
 
   @Test
