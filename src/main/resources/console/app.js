@@ -2,6 +2,7 @@
 
 import {h, fill} from './dom.js';
 import {get, post} from './net.js';
+import {learnConsoles, showOutage, silentBroker} from './outage.js';
 import {t, tn, speak, currentLanguage, stored, store} from './words.js';
 import * as map from './views/map.js';
 import * as topics from './views/topics.js';
@@ -21,8 +22,10 @@ const PULSE_MS = 500;
 const HIDDEN_MS = 5000;
 const EVENTS_KEPT = 500;
 
-/** What all views may know; a view gets it with every beat. */
-const state = {pulse: null, events: [], lastEvent: 0, silent: false, findings: []};
+/** What all views may know; a view gets it with every beat. `silent` is the failure of the last pulse, if it failed. */
+const state = {pulse: null, pulseAt: 0, events: [], lastEvent: 0, silent: null, findings: []};
+/** Loaded once: a new element could not load it while the broker is down. */
+const logo = h('img', {src: 'mark.svg', alt: ''});
 let view = null;
 let shown = null;
 let route = '';
@@ -56,16 +59,17 @@ function show() {
 /** The bar on top and the list of views; only rebuilt when what they say has changed. */
 let framed = '';
 function frame() {
+  showOutage(state);
   const p = state.pulse;
   const [kind, words] = summary(p);
   const bad = state.findings.filter((f) => f.severity === 'HIGH').length;
   const all = state.findings.filter((f) => f.severity !== 'LOW').length;
-  const now = JSON.stringify([kind, words, view, bad, all, p?.cluster, p?.node, p?.write, p?.moving, p?.user, offered(), Boolean(enter), currentLanguage(), state.silent]);
+  const now = JSON.stringify([kind, words, view, bad, all, p?.cluster, p?.node, p?.write, p?.moving, p?.user, offered(), Boolean(enter), currentLanguage()]);
   if (now === framed) return;
   framed = now;
   const focused = document.activeElement?.id;
   fill(document.getElementById('top'),
-    h('span', {class: 'brand'}, h('img', {src: 'mark.svg', alt: ''}), 'Dure'),
+    h('span', {class: 'brand'}, logo, 'Dure'),
     enter ? null : h('span', {class: 'pill ' + kind, role: 'status', id: 'summary'}, words),
     h('span', {class: 'grow'}),
     p ? h('span', {class: 'soft'}, t('node', {node: p.node}) + (p.write ? '' : ' · ' + t('readonly'))) : null,
@@ -87,7 +91,7 @@ function frame() {
 }
 
 function summary(p) {
-  if (state.silent) return ['bad', t('gone')];
+  if (state.silent) return ['bad', state.silent.status ? t('outdated') : silentBroker(p)];
   if (!p) return ['warn', t('loading')];
   const away = p.brokers.filter((b) => !b.live).map((b) => b.id);
   if (p.waitsFor.length && !p.brokers.length) return ['warn', t('starting')];
@@ -108,7 +112,7 @@ function turn() {
 
 /** Waits until somebody has logged in. What the one before has seen is forgotten. */
 async function logIn() {
-  Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: false, findings: []});
+  Object.assign(state, {pulse: null, events: [], lastEvent: 0, silent: null, findings: []});
   await new Promise((entered) => { enter = entered; show(); });
   enter = null;
   show();
@@ -120,33 +124,36 @@ async function logOut() {
 
 async function beat() {
   try {
-    const pulse = await get('pulse', {after: state.lastEvent});
-    if (state.pulse && (pulse.node !== state.pulse.node || pulse.cluster !== state.pulse.cluster)) location.reload();
-    const fresh = pulse.events.filter((e) => e.id > state.lastEvent);
-    if (fresh.length) {
-      state.events = state.events.concat(fresh).slice(-EVENTS_KEPT);
-      state.lastEvent = fresh.at(-1).id;
-    }
-    const changed = !state.pulse || state.pulse.image !== pulse.image || state.silent;
-    state.silent = false;
-    state.pulse = pulse;
-    frame();
-    await shown.beat(state, changed);
+    // A broker that has restarted counts its events from one, so after a failure all are requested again.
+    const pulse = await get('pulse', {after: state.silent ? 0 : state.lastEvent});
+    await showPulse(pulse).catch(console.error);
   } catch (failure) {
     if (failure.status === 401) {
       await logIn();
       return;
     }
-    if (!state.silent) console.warn(failure);
-    state.silent = true;
-    // A broker that was started anew counts its events from one.
-    state.lastEvent = 0;
-    state.events = [];
+    // The view keeps what it shows: its own requests would fail as well.
+    state.silent = failure;
     frame();
-    await shown.beat(state, false).catch?.(() => {});
+    if (!failure.status) shown.silent?.();
   } finally {
     setTimeout(beat, document.hidden ? HIDDEN_MS : PULSE_MS);
   }
+}
+
+async function showPulse(pulse) {
+  if (state.pulse && (pulse.node !== state.pulse.node || pulse.cluster !== state.pulse.cluster)) location.reload();
+  if (state.silent) Object.assign(state, {events: [], lastEvent: 0});
+  const fresh = pulse.events.filter((e) => e.id > state.lastEvent);
+  if (fresh.length) {
+    state.events = state.events.concat(fresh).slice(-EVENTS_KEPT);
+    state.lastEvent = fresh.at(-1).id;
+  }
+  const changed = Boolean(!state.pulse || state.pulse.image !== pulse.image || state.silent);
+  Object.assign(state, {pulse, pulseAt: Date.now(), silent: null});
+  frame();
+  learnConsoles(pulse);
+  await shown.beat(state, changed);
 }
 
 async function diagnose() {
@@ -162,7 +169,7 @@ document.addEventListener('keydown', (event) => {
   if (name && !enter) location.hash = '#/' + name;
 });
 
-document.addEventListener('visibilitychange', () => { if (!document.hidden && state.pulse) shown.beat(state, true); });
+document.addEventListener('visibilitychange', () => { if (!document.hidden && state.pulse && !state.silent) shown.beat(state, true); });
 addEventListener('hashchange', () => {
   if (location.hash === route) return;
   route = location.hash;

@@ -1,5 +1,7 @@
 // Talks to this node. What is refused comes as an Error whose message tells what to do, with the answer's status.
 
+import {t} from './words.js';
+
 /** A session ends when nobody uses the page: what it asks by itself is marked. */
 const USE_MS = 60_000;
 /** A quota may be raised during a long wait. */
@@ -10,11 +12,11 @@ const mark = () => ({'X-Dure-Console': Date.now() - used < USE_MS ? '1' : 'idle'
 
 export async function get(path, values = {}) {
   const query = new URLSearchParams(Object.entries(values).filter(([, v]) => v !== '' && v !== undefined && v !== null && v !== false));
-  return answer(await fetch('/api/' + path + (query.size ? '?' + query : ''), {cache: 'no-store', headers: mark(), signal: AbortSignal.timeout(8000)}));
+  return answer(fetch('/api/' + path + (query.size ? '?' + query : ''), {cache: 'no-store', headers: mark(), signal: AbortSignal.timeout(8000)}));
 }
 
 export async function post(path, values) {
-  return answer(await fetch('/api/' + path, {
+  return answer(fetch('/api/' + path, {
     method: 'POST',
     headers: {...mark(), 'Content-Type': 'application/x-www-form-urlencoded'},
     body: new URLSearchParams(values),
@@ -65,8 +67,16 @@ export function inTurn(load) {
   };
 }
 
-async function answer(response) {
-  const body = await response.json();
+/** An error without a status means that the broker did not respond; a proxy's error page counts as that. */
+async function answer(request) {
+  let response;
+  let body;
+  try {
+    response = await request;
+    body = await response.json();
+  } catch (cause) {
+    throw new Error(t('noresponse'), {cause});
+  }
   if (!response.ok) throw Object.assign(new Error(body.error ?? response.statusText), {status: response.status, retryAfter: Number(response.headers.get('Retry-After')) || 1});
   return body;
 }

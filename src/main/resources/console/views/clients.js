@@ -43,7 +43,7 @@ export function open(main) {
         h('span', {title: [c.instance, ...told(c.labels, ALL)].join('\n')}, c.client || '–', h('div', {class: 'soft'}, told(c.labels, KNOWN).join(' · '))),
         c.software, c.address, String(c.node), MS(c.figures.produceMs), MS(c.figures.fetchMs), RATE(c.figures.requestsPerSecond),
         RATE(c.figures.writtenPerSecond), RATE(c.figures.readPerSecond), c.figures.lag === undefined ? '–' : count(c.figures.lag), age(c.silentMs / 1000)])))
-      : h('p', {class: 'empty'}, t('noclients')),
+      : h('p', {class: 'empty'}, t(filter ? 'noclientmatch' : 'noclients')),
     nodes.some(({clients}) => clients.length >= most) ? h('p', {class: 'soft'}, t('mostclients', {n: most})) : null);
   }
 

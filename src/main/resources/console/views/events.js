@@ -20,13 +20,13 @@ export function feed(box, state, most) {
 export function open(main) {
   const list = h('div', {class: 'card events'});
   main.append(h('div', {class: 'head'}, h('h1', {}, t('events'))), h('p', {class: 'soft'}, t('sinceStart')), list);
-  let newest = -1;
+  let drawn = null;
   return {
     async beat(state) {
-      if (state.lastEvent === newest) return;
-      newest = state.lastEvent;
+      if (state.events === drawn) return;
+      drawn = state.events;
       const all = [...state.events].reverse();
-      renew(list, all.length ? h('ol', {}, all.map(item)) : h('p', {class: 'empty'}, t('noevents')));
+      renew(list, all.length ? h('ol', {}, all.map(item)) : h('p', {class: 'empty'}, t(state.silent ? 'noresponse' : 'noevents')));
     },
   };
 }

@@ -16,10 +16,19 @@ export function age(seconds) {
   return t('d', {n: Math.round(seconds / 86400)});
 }
 
+/** A group's lag. It is never "up to date" while the lag of a partition is not known. */
+function lagOf(g, none) {
+  if (g.commits === undefined) return t('unknown');
+  if (!g.commits) return t('nocommits');
+  if (g.unmeasured) return g.lag ? t('atleast', {n: count(g.lag)}) : t('unknown');
+  return g.lag ? count(g.lag) : none;
+}
+
 export function open(main, {argument}) {
   const body = h('div', {class: 'stack'}, t('loading'));
   let filter = '';
   let from = 0;
+  let uncommittedFrom = 0;
   let asked = 0;
   main.append(h('div', {class: 'head'},
     argument ? [h('a', {href: '#/groups'}, t('groups')), h('span', {class: 'soft'}, '/'), h('h1', {}, argument)] : h('h1', {}, t('groups')),
@@ -29,7 +38,7 @@ export function open(main, {argument}) {
   const load = inTurn(async () => {
     asked = Date.now();
     try {
-      if (argument) one(await get('group', {group: argument, from}));
+      if (argument) one(await get('group', {group: argument, from, uncommittedFrom}));
       else list(await get('groups', {filter, from}));
     } catch (failure) {
       renew(body, h('p', {class: 'badtext'}, t('failed', {why: failure.message})));
@@ -39,8 +48,8 @@ export function open(main, {argument}) {
   function list(page) {
     renew(body, h('div', {class: 'card'}, page.groups.length ? table(
       [[t('group')], [t('type')], [t('state')], [t('coordinator'), 'num'], [t('topics'), 'num'], [t('lag'), 'num'], [t('seconds'), 'num']],
-      page.groups.map((g) => ({open: true, cells: [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, g.type, g.state, String(g.coordinator), ...(g.described ? [count(g.topics), count(g.lag), age(g.seconds)] : ['–', '–', '–'])]})))
-      : h('p', {class: 'empty'}, t('nogroups'))),
+      page.groups.map((g) => ({open: true, cells: [g.described ? h('a', {href: '#/groups/' + encodeURIComponent(g.id)}, g.id) : g.id, g.type, g.state, String(g.coordinator), ...(g.described ? [g.commits === undefined ? '–' : count(g.topics), lagOf(g, '0'), age(g.seconds)] : ['–', '–', '–'])]})))
+      : h('p', {class: 'empty'}, t(filter ? 'nogroupmatch' : 'nogroups'))),
       pager(page, go));
   }
 
@@ -51,14 +60,18 @@ export function open(main, {argument}) {
 
   function one(g) {
     renew(body,
-      h('div', {class: 'card row'}, fact(t('state'), g.state), fact(t('type'), g.type), fact(t('coordinator'), g.coordinator), fact(t('lag'), g.lag ? count(g.lag) : t('uptodate')), fact(t('seconds'), age(g.seconds))),
+      h('div', {class: 'card row'}, fact(t('state'), g.state), fact(t('type'), g.type), fact(t('coordinator'), g.coordinator), fact(t('lag'), lagOf(g, t('uptodate'))), fact(t('seconds'), age(g.seconds))),
       h('section', {class: 'card'}, h('h2', {}, t('members')), g.members.length ? table(
         [[t('member')], [t('client')], [t('host')], [t('holds')]], g.members.map((m) => [h('code', {}, m.id), m.client, m.host, m.holds || '–']))
         : h('p', {class: 'soft'}, t('nomembers'))),
-      h('section', {class: 'card'}, h('h2', {}, t('lag')), g.total > g.page ? h('p', {class: 'soft'}, t('mostunread')) : null, table(
+      g.total === 0 ? null : h('section', {class: 'card'}, h('h2', {}, t('lag')), g.total > g.page ? h('p', {class: 'soft'}, t('mostunread')) : null, table(
         [[t('topic')], [t('partition'), 'num'], [t('committed'), 'num'], [t('end'), 'num'], [t('lag'), 'num'], [t('seconds'), 'num']],
         g.lags.map((l) => [h('a', {href: '#/topics/' + encodeURIComponent(l.topic)}, l.topic), String(l.partition), h('a', {href: unread(l), title: t('seeunread')}, count(l.committed)), l.end < 0 ? '–' : count(l.end), l.lag < 0 ? '–' : count(l.lag), age(l.seconds)])),
-        pager(g, go)));
+        pager(g, go)),
+      g.uncommitted.total === 0 ? null : h('section', {class: 'card'}, h('h2', {}, t('uncommitted')), h('p', {class: 'soft'}, t('uncommittedhint')), table(
+        [[t('topic')], [t('partition'), 'num'], [t('end'), 'num']],
+        g.uncommitted.partitions.map((p) => [h('a', {href: `#/topics/${encodeURIComponent(p.topic)}?partition=${p.partition}`}, p.topic), String(p.partition), count(p.end)])),
+        pager(g.uncommitted, (to) => { uncommittedFrom = to; load(); })));
   }
 
   /** The records that the group reads next. */

@@ -44,7 +44,7 @@ export function open(main, {values, state}) {
   });
 
   function draw(map) {
-    fill(note, map.detail ? (map.topics.length ? '' : t(state.pulse.may.cluster ? 'mapempty' : 'nonevisible')) : t('sums', {partitions: count(map.partitions)}));
+    fill(note, map.detail ? (map.topics.length ? '' : t(filter ? 'notopicmatch' : state.pulse.may.cluster ? 'mapempty' : 'nonevisible')) : t('sums', {partitions: count(map.partitions)}));
     turning(map);
     told.hidden = !map.detail;
     if (map.detail) detailed(map);
@@ -282,15 +282,26 @@ export function open(main, {values, state}) {
       ? [h('p', {class: 'soft'}, t('of', {from: 1, to: count(topic.partitions.length), total: count(topic.count)}))] : []);
   }
 
-  let newest = -1;
+  let drawnEvents = null;
   return {
     async beat(_, changed) {
-      if (state.lastEvent !== newest) {
-        newest = state.lastEvent;
+      if (state.events !== drawnEvents) {
+        drawnEvents = state.events;
         news.hidden = !state.pulse?.may.cluster;
         if (!news.hidden) feed(news, state, 30);
       }
-      if (changed || (stale && !state.silent)) await load();
+      if (changed || stale) await load();
+    },
+
+    /** The console's own broker does not respond, so its role and its counts no longer hold. */
+    silent() {
+      const box = document.getElementById('broker-' + state.pulse?.node);
+      if (!box?.dataset.now) return;
+      box.dataset.now = '';
+      box.classList.add('away');
+      box.querySelector('header .tag')?.remove();
+      box.querySelector('header').append(h('span', {class: 'tag bad'}, t('gone')));
+      fill(box.querySelector('.counts'));
     },
   };
 }

@@ -100,7 +100,7 @@ export function messages(topic, values) {
 
   /** One reading: what it found, how far it is, and whether it goes on. A newer one takes its place. */
   function nothing() {
-    return {records: new Map(), answer: null, rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
+    return {records: new Map(), answer: null, scope: null, unreadable: new Set(), rest: '', after: '', total: 0, looked: 0, enough: 0, reading: false, run: 0, failure: null, passed: 0, quotaWait: 0, cut: false, asked: Infinity};
   }
 
   function ask(at, most = wanted.limit) {
@@ -133,6 +133,7 @@ export function messages(topic, values) {
         if (!now.answer) {
           now.total = answer.looked + answer.left;
           now.after = answer.after;
+          now.scope = answer; // later requests name only the partitions that have more to read
         }
         now.looked += answer.looked;
         now.rest = answer.rest;
@@ -171,6 +172,7 @@ export function messages(topic, values) {
       if (now !== shown) return;
       if (answer.partitions !== partitions && !wanted.partition) { read(); return; }
       now.after = answer.after;
+      now.scope = answer;
       now.passed += answer.left;
       now.failure = null;
       take(answer);
@@ -190,7 +192,8 @@ export function messages(topic, values) {
 
   function take(answer) {
     const first = !shown.answer;
-    shown.answer = answer;
+    answer.unreadable.forEach((p) => shown.unreadable.add(p));
+    shown.answer = {...answer, unreadable: [...shown.unreadable]};
     partitionsAre(answer.partitions);
     for (const record of answer.records) {
       const key = record.partition + ':' + record.offset;
@@ -228,14 +231,14 @@ export function messages(topic, values) {
   }
 
   function tell() {
-    const {answer, records, looked, total, reading, failure, passed} = shown;
+    const {answer, scope, records, looked, total, reading, failure, passed} = shown;
     // Behind rows that were dropped there would be a gap.
     const rest = shown.cut ? '' : shown.rest;
     const found = records.size;
     const missing = failure?.status === 404;
     const facts = {looked: count(looked), total: count(total), found: count(found)};
     const words = missing ? null : reading && !answer ? t('loading') : wanted.find ? tn('searched', found, facts) : wanted.live && !failure ? t('livenow', {n: count(LIVE_ROWS)})
-      : answer && found ? rest || shown.cut ? t('shownof', {...facts, total: count(answer.stored)}) : tn('shownall', found) : null;
+      : answer && found ? rest || shown.cut || wanted.from.includes(':') ? t('shownof', {...facts, total: count(scope.stored)}) : tn('shownall', found) : null;
     renew(said, words ? h('span', {}, words) : null,
       wanted.find && total ? h('progress', {max: total, value: looked, 'aria-label': t('progress')}) : null,
       reading && wanted.find && answer ? h('button', {id: 'stop', onclick: stop}, t('stop')) : null,
@@ -244,8 +247,8 @@ export function messages(topic, values) {
     renew(notes, missing ? h('p', {class: 'empty'}, t('notopic', {topic})) : failure ? h('p', {class: 'badtext', role: 'alert'}, t('failed', {why: failure.message})) : null,
       answer && !missing ? ['leaderless', 'silent', 'unreadable'].filter((what) => answer[what].length).map((what) =>
         h('p', {class: 'warntext'}, tn('p_' + what, answer[what].length, {partitions: listed(answer[what])}))) : null,
-      answer && answer.asked < answer.partitions && !wanted.partition ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(answer.asked), all: count(answer.partitions)})) : null,
-      answer && !found && !reading && !failure && !answer.leaderless.length && !answer.silent.length ? h('p', {class: 'empty'}, t(whyEmpty(answer))) : null);
+      scope && scope.asked < scope.partitions && !wanted.partition ? h('p', {class: 'soft'}, t('firstpartitions', {n: count(scope.asked), all: count(scope.partitions)})) : null,
+      answer && !found && !rest && !reading && !failure && !answer.leaderless.length && !answer.silent.length ? h('p', {class: 'empty'}, t(whyEmpty(scope))) : null);
     table.hidden = missing || !found;
     fill(below, !reading && rest && !missing && !wanted.live ? h('button', {id: 'more', onclick: readOn}, t(wanted.find ? 'searchon' : wanted.from === 'latest' ? 'older' : 'newer')) : null);
   }

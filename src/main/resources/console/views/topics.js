@@ -30,7 +30,7 @@ function list(main, {state}) {
         page.topics.map((topic) => ({open: true, cells: [
           h('a', {href: '#/topics/' + encodeURIComponent(topic.name)}, topic.name),
           count(topic.partitions), count(topic.replicas), stateOf(topic), topic.settings ? count(topic.settings) : '',
-        ]}))) : h('p', {class: 'empty'}, t(state.pulse?.may.cluster === false ? 'nonevisible' : 'mapempty')),
+        ]}))) : h('p', {class: 'empty'}, t(filter ? 'notopicmatch' : state.pulse?.may.cluster === false ? 'nonevisible' : 'mapempty')),
       pager(page, (to) => { from = to; load(); }));
       stale = false;
     } catch (failure) {
@@ -42,7 +42,7 @@ function list(main, {state}) {
   return {
     async beat(now, changed) {
       make.hidden = !now.pulse?.may.create;
-      if (changed || (stale && !now.silent)) await load();
+      if (changed || stale) await load();
     },
   };
 }

@@ -54,6 +54,7 @@ final class Api implements Page {
     reads =
         Map.ofEntries(
             Map.entry("/api/pulse", cluster::pulse),
+            Map.entry("/api/consoles", new ConsoleLinks(nodeView)::list),
             Map.entry("/api/map", cluster::map),
             Map.entry("/api/moves", ofCluster(cluster::moves)),
             Map.entry("/api/numbers", ofCluster(cluster::numbers)),

@@ -85,6 +85,7 @@ public final class Console implements AutoCloseable {
     opened.on("/", open(new StaticPages()));
     opened.start();
     history.start();
+    consoleRpcHandler.announce(ConsoleLinks.report(opened, settings.hosts().stream().findFirst()));
     door = Optional.of(opened);
     if (settings.tls().isPresent() && login.isEmpty()) {
       log.info(

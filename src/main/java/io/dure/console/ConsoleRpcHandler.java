@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  *   record?topic=NAME&amp;partition=N&amp;offset=N&amp;skip=N        one record, from a byte on, as JSON
  *   clients?filter=TEXT                                  clients that push metrics, as JSON
  *   denials?                                             what clients were denied, as JSON
+ *   console?                                             the URL of the pages; see {@link ConsoleLinks}
  *   sizes?at=TOPIC:PARTITION,…                           lines of topic, partition, size in bytes
  *   unread?at=TOPIC:PARTITION:OFFSET,…                   lines of topic, partition, end, time
  * </pre>
@@ -45,11 +46,19 @@ final class ConsoleRpcHandler {
   private final RecordSearch search;
   private final History history;
 
+  /** Empty while this node serves no pages. */
+  private volatile String link = "";
+
   ConsoleRpcHandler(NodeView nodeView, LocalRecordReader localRecordReader, History history) {
     this.nodeView = nodeView;
     this.localRecordReader = localRecordReader;
     this.search = new RecordSearch(localRecordReader);
     this.history = history;
+  }
+
+  /** Sets what this node reports of its console: a {@link ConsoleLinks#report}. */
+  void announce(String report) {
+    link = report;
   }
 
   /** Returns the empty text if the question is unknown or cannot be answered here. */
@@ -70,6 +79,7 @@ final class ConsoleRpcHandler {
         case "unread" -> unread(query);
         case "clients" -> ClientApi.told(nodeView, query.value("filter").orElse(""));
         case "denials" -> DenialApi.report(nodeView);
+        case "console" -> link;
         case "sizes" -> sizes(query);
         default -> "";
       };

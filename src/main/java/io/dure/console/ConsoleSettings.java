@@ -17,7 +17,7 @@ import javax.net.ssl.SSLParameters;
  *     if the user chose the address
  * @param write who may make changes through the pages
  * @param hosts names under which browsers may reach this console, in addition to IP addresses,
- *     {@code localhost} and the host on which it listens
+ *     {@code localhost} and the host on which it listens; the advertised host first
  * @param tls how pages are encrypted that other machines can reach; empty if they are not
  * @param login who may use them; empty if everybody may who reaches them
  */

@@ -7,7 +7,9 @@ import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Serves consumer groups: their members, and how far they are behind. */
 final class GroupApi {
@@ -44,8 +46,27 @@ final class GroupApi {
     return rights.shows(AclOperation.DESCRIBE, ResourceType.GROUP, group.id());
   }
 
-  private List<GroupLag.Lag> lags(ClusterClient.Group group) {
-    return lag.of(group).stream().filter(each -> rights.showsTopic(each.topic())).toList();
+  /** The partitions of a group in the topics that the visitor may describe. */
+  private record Progress(List<GroupLag.Lag> lags, List<GroupLag.Uncommitted> uncommitted) {
+    long topics() {
+      return Stream.concat(
+              lags.stream().map(GroupLag.Lag::topic),
+              uncommitted.stream().map(GroupLag.Uncommitted::topic))
+          .distinct()
+          .count();
+    }
+
+    /** Partitions whose lag is not known. One that has never had a record has none. */
+    long unmeasured() {
+      return lags.stream().filter(each -> each.records() < 0).count()
+          + uncommitted.stream().filter(each -> each.end() != 0).count();
+    }
+  }
+
+  private Progress progress(ClusterClient.Group group) {
+    return new Progress(
+        lag.of(group).stream().filter(each -> rights.showsTopic(each.topic())).toList(),
+        lag.uncommitted(group).stream().filter(each -> rights.showsTopic(each.topic())).toList());
   }
 
   Answer list(Query query) {
@@ -64,7 +85,7 @@ final class GroupApi {
         into -> {
           for (ClusterClient.Group group :
               groups.stream().skip(from).limit(GROUPS_A_PAGE).toList()) {
-            write(into, group, lagIfKnown(group)).put("described", shows(group)).end();
+            write(into, group, progressIfKnown(group)).put("described", shows(group)).end();
           }
         });
     return Answer.json(json.end().toString());
@@ -74,23 +95,27 @@ final class GroupApi {
    * Returns no lag for a group that was deleted or has another coordinator now, so that it does not
    * hide the other groups.
    */
-  private List<GroupLag.Lag> lagIfKnown(ClusterClient.Group group) {
+  private Optional<Progress> progressIfKnown(ClusterClient.Group group) {
     try {
-      return shows(group) ? lags(group) : List.of();
+      return shows(group) ? Optional.of(progress(group)) : Optional.empty();
     } catch (ClusterClient.Refused moved) {
-      return List.of();
+      return Optional.empty();
     }
   }
 
   /** Begins the object of a group; the caller ends it. */
   private static JsonWriter write(
-      JsonWriter json, ClusterClient.Group group, List<GroupLag.Lag> lags) {
+      JsonWriter json, ClusterClient.Group group, Optional<Progress> progress) {
+    List<GroupLag.Lag> lags = progress.map(Progress::lags).orElse(List.of());
     json.begin()
         .put("id", group.id())
         .put("type", group.type())
         .put("state", group.state())
         .put("coordinator", group.coordinator().value());
-    return json.put("topics", lags.stream().map(GroupLag.Lag::topic).distinct().count())
+    progress.ifPresent(
+        known -> json.put("commits", lags.size()).put("unmeasured", known.unmeasured()));
+    long topics = progress.map(Progress::topics).orElse(0L);
+    return json.put("topics", topics)
         .put("lag", lags.stream().mapToLong(GroupLag.Lag::records).filter(n -> n > 0).sum())
         .put("seconds", lags.stream().mapToDouble(GroupLag.Lag::seconds).max().orElse(0));
   }
@@ -103,8 +128,9 @@ final class GroupApi {
             .findFirst()
             .orElseThrow(() -> new ClusterClient.Refused("there is no group " + id));
     rights.need(AclOperation.DESCRIBE, ResourceType.GROUP, id);
-    List<GroupLag.Lag> lags = lags(group);
-    var json = write(new JsonWriter(), group, lags);
+    Progress progress = progress(group);
+    List<GroupLag.Lag> lags = progress.lags();
+    var json = write(new JsonWriter(), group, Optional.of(progress));
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
     json.put("total", lags.size()).put("from", from).put("page", PARTITIONS_A_PAGE);
     json.array(
@@ -121,6 +147,8 @@ final class GroupApi {
                 .end();
           }
         });
+    int uncommittedFrom = (int) query.number("uncommittedFrom", 0, 0, Integer.MAX_VALUE);
+    json.object("uncommitted", into -> write(into, progress.uncommitted(), uncommittedFrom));
     json.array(
         "members",
         into -> {
@@ -147,6 +175,22 @@ final class GroupApi {
       order = Comparator.comparing(GroupLag.Lag::records).reversed().thenComparing(order);
     }
     return lags.stream().sorted(order).skip(from).limit(PARTITIONS_A_PAGE).toList();
+  }
+
+  private static void write(JsonWriter json, List<GroupLag.Uncommitted> all, int from) {
+    json.put("total", all.size()).put("from", from).put("page", PARTITIONS_A_PAGE);
+    json.array(
+        "partitions",
+        into -> {
+          for (GroupLag.Uncommitted each :
+              all.stream().skip(from).limit(PARTITIONS_A_PAGE).toList()) {
+            into.begin()
+                .put("topic", each.topic())
+                .put("partition", each.partition())
+                .put("end", each.end())
+                .end();
+          }
+        });
   }
 
   private String words(ClusterClient.Member member) {

@@ -2,11 +2,15 @@ package io.dure.console;
 
 import io.dure.base.NodeId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Computes the lag of groups: in records, and in seconds since the oldest unread record was
@@ -22,15 +26,35 @@ final class GroupLag {
 
   private final NodeView nodeView;
   private final ClusterClient clusterClient;
-  private final Map<String, Kept> kept =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Kept> eldest) {
-          return size() > MAX_KEPT;
-        }
-      };
+  private final Cache<Lag> lags = new Cache<>();
+  private final Cache<Uncommitted> uncommitted = new Cache<>();
 
-  private record Kept(long atMs, List<Lag> lags) {}
+  private record Kept<T>(long atMs, List<T> values) {}
+
+  /** Recent results by group. */
+  private static final class Cache<T> {
+    private final Map<String, Kept<T>> kept =
+        new LinkedHashMap<>() {
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<String, Kept<T>> eldest) {
+            return size() > MAX_KEPT;
+          }
+        };
+
+    List<T> get(String group, long nowMs, Supplier<List<T>> load) {
+      synchronized (kept) {
+        Kept<T> known = kept.get(group);
+        if (known != null && Math.abs(nowMs - known.atMs()) < KEPT_MS) {
+          return known.values();
+        }
+      }
+      List<T> values = load.get();
+      synchronized (kept) {
+        kept.put(group, new Kept<>(nowMs, values));
+      }
+      return values;
+    }
+  }
 
   GroupLag(NodeView nodeView, ClusterClient clusterClient) {
     this.nodeView = nodeView;
@@ -50,23 +74,64 @@ final class GroupLag {
     }
   }
 
+  /**
+   * A partition that is assigned to a member and has no committed offset, so that its lag is not
+   * known.
+   *
+   * @param end as in {@link Lag}
+   */
+  record Uncommitted(String topic, int partition, long end) {}
+
+  /** Returns the lag on each partition for which the group has committed an offset. */
   List<Lag> of(ClusterClient.Group group) {
     long nowMs = nodeView.wallMs();
-    synchronized (kept) {
-      Kept known = kept.get(group.id());
-      if (known != null && Math.abs(nowMs - known.atMs()) < KEPT_MS) {
-        return known.lags();
-      }
-    }
-    List<Lag> lags = ask(group, nowMs);
-    synchronized (kept) {
-      kept.put(group.id(), new Kept(nowMs, lags));
-    }
-    return lags;
+    return lags.get(group.id(), nowMs, () -> measure(clusterClient.committed(group), nowMs));
   }
 
-  private List<Lag> ask(ClusterClient.Group group, long nowMs) {
-    List<ClusterClient.Committed> committed = clusterClient.committed(group);
+  /** Returns the group's other partitions, ordered by topic and number. */
+  List<Uncommitted> uncommitted(ClusterClient.Group group) {
+    long nowMs = nodeView.wallMs();
+    Set<String> committed =
+        of(group).stream()
+            .map(each -> key(each.topic(), each.partition()))
+            .collect(Collectors.toSet());
+    return uncommitted.get(group.id(), nowMs, () -> assigned(group, committed, nowMs)).stream()
+        .filter(each -> !committed.contains(key(each.topic(), each.partition())))
+        .toList();
+  }
+
+  private List<Uncommitted> assigned(ClusterClient.Group group, Set<String> except, long nowMs) {
+    List<ClusterClient.Committed> ends =
+        clusterClient.members(group).stream()
+            .flatMap(member -> member.partitions().entrySet().stream())
+            .flatMap(topic ->
+                topic.getValue().stream()
+                    // Beyond the end, the leader reports the end and reads no record.
+                    .map(index ->
+                        new ClusterClient.Committed(topic.getKey(), index, Long.MAX_VALUE)))
+            .filter(each -> exists(each) && !except.contains(key(each.topic(), each.partition())))
+            .distinct()
+            .toList();
+    return measure(ends, nowMs).stream()
+        .map(each -> new Uncommitted(each.topic(), each.partition(), each.end()))
+        .sorted(Comparator.comparing(Uncommitted::topic).thenComparingInt(Uncommitted::partition))
+        .toList();
+  }
+
+  /** Clients write the assignments of classic groups, which may name anything. */
+  private boolean exists(ClusterClient.Committed each) {
+    return nodeView
+        .image()
+        .topic(each.topic())
+        .filter(topic -> each.partition() >= 0 && each.partition() < topic.partitions().size())
+        .isPresent();
+  }
+
+  private static String key(String topic, int partition) {
+    return topic + " " + partition;
+  }
+
+  private List<Lag> measure(List<ClusterClient.Committed> committed, long nowMs) {
     Map<NodeId, List<ClusterClient.Committed>> byLeader = new LinkedHashMap<>();
     for (ClusterClient.Committed each : committed) {
       ConsoleRpcHandler.leader(nodeView, each.topic(), each.partition())
@@ -108,7 +173,7 @@ final class GroupLag {
   private static Lag lag(
       ClusterClient.Committed each, Map<String, LocalRecordReader.Unread> unread, long nowMs) {
     Optional<LocalRecordReader.Unread> found =
-        Optional.ofNullable(unread.get(each.topic() + " " + each.partition()));
+        Optional.ofNullable(unread.get(key(each.topic(), each.partition())));
     long end = found.map(LocalRecordReader.Unread::end).orElse(-1L);
     double seconds = -1;
     if (found.isPresent() && end <= each.offset()) {

@@ -113,6 +113,10 @@ final class HttpGateway implements AutoCloseable {
     return loopback;
   }
 
+  boolean isWildcard() {
+    return server.getAddress().getAddress().isAnyLocalAddress();
+  }
+
   Endpoint address() {
     return new Endpoint(settings.address().host(), server.getAddress().getPort());
   }

@@ -196,6 +196,37 @@ class ConsolePagesTest {
   }
 
   @Test
+  void consolesOfOtherBrokersAreListedUnlessOnAnotherMachinesLoopback() throws Exception {
+    node.brokers(2);
+    node.answering = Set.of(new NodeId(2), new NodeId(3));
+    node.apply(
+        new BrokerRegistered(
+            new NodeId(3),
+            new UUID(0, 3),
+            new Incarnation(3),
+            new Endpoint("broker-3.example", 9092),
+            Optional.empty()));
+
+    node.told = _ -> console.answer("console?");
+    assertThat(get("/api/consoles").body())
+        .isEqualTo("{\"consoles\":[{\"node\":2,\"url\":\"http://" + at + "\",\"loopback\":true}]}");
+
+    try (var other = new Console(node, node, node)) {
+      node.told = _ -> other.answer("console?");
+      assertThat(get("/api/consoles").body()).isEqualTo("{\"consoles\":[]}");
+
+      var everywhere = new Endpoint("0.0.0.0", 0);
+      int port =
+          other
+              .open(new ConsoleSettings(everywhere, 0, Write.LOCAL, List.of("broker-3.example")))
+              .port();
+      assertThat(get("/api/consoles").body())
+          .contains(
+              "{\"node\":3,\"url\":\"http://broker-3.example:" + port + "\",\"loopback\":false}");
+    }
+  }
+
+  @Test
   void aConsoleThatOnlyShowsChangesNothing() throws Exception {
     console.close();
     console = new Console(node, node, node);
@@ -409,6 +440,28 @@ class ConsolePagesTest {
         .contains("\"lag\":10,\"seconds\":30.0")
         .contains("\"holds\":\"orders 0–2, 4\"")
         .contains("\"committed\":90,\"end\":100");
+  }
+
+  @Test
+  void groupWithoutCommitsHasItsAssignedPartitionsListed() throws Exception {
+    node.brokers(1);
+    node.topic("orders", 3, 1); // the member also claims partition 4
+    node.committed = List.of();
+
+    assertThat(get("/api/groups").body()).contains("\"commits\":0,\"unmeasured\":3,\"topics\":1");
+    assertThat(get("/api/group?group=billing").body())
+        .contains("\"lags\":[],\"uncommitted\":{\"total\":3,")
+        .contains("{\"topic\":\"orders\",\"partition\":2,\"end\":100}]");
+  }
+
+  @Test
+  void partitionsOfUnknownLagAreCounted() throws Exception {
+    node.brokers(2);
+    node.topic("orders", 3, 2); // broker 2 leads partition 1, and does not respond
+    node.committed = List.of(committed(0, false), committed(1, false));
+
+    assertThat(get("/api/groups").body())
+        .contains("\"commits\":2,\"unmeasured\":2,\"topics\":1,\"lag\":10");
   }
 
   @Test
