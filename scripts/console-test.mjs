@@ -8,6 +8,7 @@ import {chromium} from 'playwright-core';
 const DURE = process.env.DURE;
 const data = fs.mkdtempSync('/tmp/dure-console-');
 const brokers = [];
+let consumer = null;
 let failed = false;
 
 function check(what, holds) {
@@ -19,13 +20,13 @@ const freePort = () => new Promise((done) => {
   const server = net.createServer().listen(0, '127.0.0.1', () => { const {port} = server.address(); server.close(() => done(port)); });
 });
 
-function start(i, ports) {
+function start(i, ports, consoleAddress) {
   const cluster = ports.map((port, n) => `${n + 1}@127.0.0.1:${port}`).join(',');
-  return launch(i, ['--node', String(i + 1), '--listen', '127.0.0.1:' + ports[i], '--cluster', cluster]);
+  return launch(i, ['--node', String(i + 1), '--listen', '127.0.0.1:' + ports[i], '--cluster', cluster], consoleAddress);
 }
 
-function launch(i, settings) {
-  const child = spawn(DURE, ['start', ...settings, '--data', `${data}/${i}`, '--console', '127.0.0.1:0'],
+function launch(i, settings, consoleAddress = '127.0.0.1:0') {
+  const child = spawn(DURE, ['start', ...settings, '--data', `${data}/${i}`, '--console', consoleAddress],
     {stdio: ['ignore', 'pipe', fs.openSync(`${data}/${i}.log`, 'a')]});
   brokers[i] = {child};
   return new Promise((done, fail) => {
@@ -121,7 +122,22 @@ async function logins(browser) {
   await enter('admin', 'secret');
   await page.getByRole('link', {name: 'Denials'}).click();
   await until('an administrator sees who was denied what, and how to allow it', 5_000, () => page.getByText('./dure acl add ann write topic orders').isVisible());
+
+  fs.writeFileSync(`${data}/ann.properties`, fs.readFileSync(`${data}/admin.properties`, 'utf8').replace('"admin" password="secret"', '"ann" password="other"'));
+  const as = (user, ...args) => spawnSync(DURE, [...args, '-b', '127.0.0.1:' + port, '--command-config', `${data}/${user}.properties`, '--timeout', '60000'], {encoding: 'utf8'});
+  as('ann', 'consume', 'orders', '-e', '-g', 'night  shift');
+  const suggested = page.locator('.suggestion code', {hasText: '--group'});
+  await until('a denied consumer is offered its group', 5_000, () => suggested.isVisible());
+  await suggested.selectText();
+  check('the command is copied with the spaces of the name', await page.evaluate(() => document.getSelection().toString()) === "./dure acl add ann --group 'night  shift'");
   await page.screenshot({path: 'denials.png'});
+
+  await write(page, base, {value: 'x'.repeat(2_000)});
+  check('a quota is set', as('admin', 'quota', 'set', '--user', 'admin', '--consume', '100').status === 0);
+  await page.goto(base + '/#/topics/orders');
+  await page.locator('.records tbody tr').click();
+  await until('a record waits for the quota', 5_000, () => page.locator('dialog').getByText(/read quota is used up/).isVisible());
+  await until('and is then shown', 20_000, () => page.locator('dialog').getByRole('button', {name: 'Download'}).isVisible());
   await page.close();
 }
 
@@ -208,6 +224,68 @@ async function messages(page, base) {
   await until('one partition is read on from an offset', 5_000, async () => /partition=3&from=offset%3A1/.test(page.url()) && (await rows.allTextContents()).length > 0 && /k9/.test(await rows.first().textContent()));
 }
 
+/** Lists and searches that are empty or complete say so, and nothing else. */
+async function wording(page, base, bootstrap) {
+  await page.request.post(base + '/api/topics', {form: {topic: 'uneven', partitions: 3}, headers: {'X-Dure-Console': '1'}});
+  await until('a topic has its leaders', 10_000, async () => /"leaderless":\[\],"silent":\[\]/.test(await (await page.request.get(base + '/api/records?topic=uneven')).text()));
+  for (let i = 0; i < 25; i++) await write(page, base, {topic: 'uneven', partition: 0, value: 'hit'});
+  await write(page, base, {topic: 'uneven', partition: 1, value: 'hit'});
+  await page.goto(base + '#/topics/uneven?limit=20&find=hit');
+  await page.getByRole('button', {name: 'Search on'}).click();
+  await until('a search is complete', 5_000, () => page.getByText('Searched 26 of 26 records, 26 found.').isVisible());
+  check('and does not claim to have left out partitions', await page.getByText(/These are the first/).count() === 0);
+
+  // It reads only new records, so it has none to commit.
+  consumer = spawn(DURE, ['consume', 'uneven', '-g', 'fresh', '--new', '-b', bootstrap, '--timeout', '60000'], {stdio: 'ignore'});
+  await page.goto(base + '#/groups');
+  await until('a group without commits says so, and has its topic', 30_000, async () => /1\s+no commits/.test(await page.locator('main').innerText()));
+  await page.getByRole('link', {name: 'fresh'}).click();
+  await until('its partitions are listed', 5_000, async () => await page.getByRole('link', {name: 'uneven'}).count() === 3);
+  check('and it is not up to date', await page.getByText('up to date').count() === 0);
+  await page.screenshot({path: 'no-commits.png'});
+  consumer.kill('SIGKILL');
+
+  for (const [view, words] of [['map', 'No topic matches.'], ['topics', 'No topic matches.'], ['groups', 'No group matches.'], ['clients', 'No client matches.']]) {
+    await page.goto(base + '#/' + view);
+    await page.locator(`#to-${view}[aria-current]`).waitFor();
+    await page.getByLabel('Filter').fill('nothing');
+    await until(`${view}: a filter without a match says so`, 5_000, () => page.getByText(words).isVisible());
+  }
+  const untranslated = await page.evaluate(async () => (await import('/words.js')).missing().filter((key) => !key.endsWith('_1')));
+  check('every text is in both languages ' + untranslated, untranslated.length === 0);
+}
+
+/** The broker that serves the page is killed, and started again at the same address. */
+async function outage(browser, ports) {
+  const base = brokers[0].console;
+  const page = await browser.newPage({locale: 'en-US', viewport: {width: 1360, height: 860}});
+  const errors = [];
+  page.on('pageerror', (error) => errors.push(error.message));
+  const learnt = page.waitForResponse(async (response) => response.url().endsWith('/api/consoles') && (await response.json()).consoles.length === 2);
+  await page.goto(base + '/#/map');
+  await learnt;
+  await page.locator('#broker-1 .counts b').first().waitFor();
+  brokers[0].child.removeAllListeners('exit');
+  brokers[0].child.kill('SIGKILL');
+  const notice = page.locator('#outage');
+  await until('a page names its broker that does not respond', 3_000, () => notice.getByText('Broker 1 does not respond').isVisible());
+  check('it is greyed', await page.locator('main').evaluate((main) => getComputedStyle(main).filter) === 'grayscale(1)');
+  check('the broker has no role and leads nothing', await page.locator('#broker-1 header .tag').innerText() === 'away' && await page.locator('#broker-1 .counts b').count() === 0);
+  check('the events and the logo stay', await page.locator('.feed li').count() > 0 && await page.locator('.brand img').evaluate((logo) => logo.naturalWidth > 0));
+  check('it links to the same view in the other consoles', String(await notice.locator('a').evaluateAll((links) => links.map((a) => a.href))) === String([1, 2].map((i) => brokers[i].console + '/#/map')));
+  await page.screenshot({path: 'outage.png'});
+  await page.locator('#to-health').click();
+  await until('another view gives the cause', 3_000, () => page.locator('main').getByText(/The broker does not respond/).isVisible());
+  await page.locator('#language').selectOption('ko');
+  await page.setViewportSize({width: 420, height: 860});
+  await until('in Korean, too', 2_000, () => notice.getByText('브로커 1의 응답이 없습니다').isVisible());
+  await page.screenshot({path: 'outage-ko-narrow.png'});
+  await start(0, ports, new URL(base).host);
+  await until('the page resumes with its broker', 10_000, async () => !await notice.isVisible() && await page.locator('body.stale').count() === 0);
+  check('no script failed meanwhile ' + errors, errors.length === 0);
+  await page.close();
+}
+
 const browser = await chromium.launch({executablePath: process.env.CHROMIUM, args: ['--headless', '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync']});
 try {
   const ports = [await freePort(), await freePort(), await freePort()];
@@ -277,7 +355,7 @@ try {
   await page.screenshot({path: 'charts-ko.png'});
 
   const made = await page.request.post(base + '/api/topics', {form: {topic: 'many', partitions: 700}, headers: {'X-Dure-Console': '1'}});
-  check('a topic of 700 partitions is created', made.ok());
+  check('a topic of 700 partitions is created' + (made.ok() ? '' : ': ' + await made.text()), made.ok());
   await page.locator('#language').selectOption('en');
   await page.goto(base + '#/map');
   await until('so many are told in sums, below the brokers', 10_000, () => page.evaluate(() =>
@@ -303,15 +381,20 @@ try {
   await page.goto(base + '#/groups');
   await staysSelected(page, 'the groups', 'main h1, main .empty, main tbody tr');
 
+  await wording(page, base, '127.0.0.1:' + ports[0]);
   await logins(browser);
 
   check('no foreign resource was asked for', foreign.length === 0);
   check('no script failed' + complaints.map((c) => '\n           ' + c).join(''), complaints.length === 0);
+  await page.close();
+
+  await outage(browser, ports);
 } catch (failure) {
   failed = true;
   console.error(String(failure.message ?? failure));
 } finally {
   await browser.close();
+  consumer?.kill('SIGKILL');
   for (const broker of brokers) {
     broker?.child.removeAllListeners('exit');
     broker?.child.kill('SIGKILL');
