@@ -29,6 +29,7 @@ final class BitnamiSecurity {
       Pattern.compile("KAFKA_CLIENT_(LISTENER_NAME|SASL_MECHANISM)");
 
   private static final String MECHANISMS = LoginServerSettings.ENABLED_MECHANISMS.key();
+  private static final String JAAS_FILE = "kafka_jaas.conf";
   private static final String MODULES = "org.apache.kafka.common.security.";
 
   private final ImageVariables image;
@@ -42,7 +43,11 @@ final class BitnamiSecurity {
   }
 
   void apply(Map<String, String> settings) throws ConfigException {
-    if (image.names().stream().noneMatch(name -> name.startsWith("KAFKA_"))) {
+    boolean hasStore =
+        Stream.of("jks", "pem")
+            .anyMatch(type -> mounted("certs/kafka.keystore." + type).isPresent());
+    boolean hasFiles = image.isUsed() && (hasStore || mounted(JAAS_FILE).isPresent());
+    if (!hasFiles && image.names().stream().noneMatch(BitnamiSecurity::reads)) {
       return;
     }
     var listeners = new KafkaListeners(settings);
@@ -51,16 +56,12 @@ final class BitnamiSecurity {
     List<Listener> sasl = all.stream().filter(each -> each.protocol().hasLogins()).toList();
     List<Listener> tls = all.stream().filter(each -> each.protocol().hasTls()).toList();
     boolean hasUsers = isGiven(OF_LOGINS, sasl, "SASL_PLAINTEXT or SASL_SSL");
-    Optional<Path> jaasFile = mounted("kafka_jaas.conf").filter(_ -> !sasl.isEmpty());
+    Optional<Path> jaasFile = mounted(JAAS_FILE).filter(_ -> !sasl.isEmpty());
     if (hasUsers || jaasFile.isPresent()) {
       settings.putIfAbsent(MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512");
       jaasFile.ifPresent(file -> settings.putIfAbsent(JaasFile.KEY, file.toString()));
       addUsers(settings, listeners, jaasFile.isPresent() ? List.of() : sasl);
     }
-    boolean hasStore =
-        mounted("certs/kafka.keystore.jks")
-            .or(() -> mounted("certs/kafka.keystore.pem"))
-            .isPresent();
     if (isGiven(OF_TLS, tls, "SSL or SASL_SSL") || (hasStore && !tls.isEmpty())) {
       addStores(settings);
       addClientAuth(settings, tls);
@@ -110,8 +111,10 @@ final class BitnamiSecurity {
         users("KAFKA_INTER_BROKER_USER", "KAFKA_INTER_BROKER_PASSWORD", "user");
     Map<String, String> controllers =
         users("KAFKA_CONTROLLER_USER", "KAFKA_CONTROLLER_PASSWORD", "controller_user");
+    List<String> ofControllers =
+        SettingValues.items(settings.getOrDefault("controller.listener.names", ""));
     for (Listener listener : sasl) {
-      if (all.leftOut().contains(listener)) {
+      if (ofControllers.stream().anyMatch(listener.name()::equalsIgnoreCase)) {
         String mechanism = settings.getOrDefault("sasl.mechanism.controller.protocol", "PLAIN");
         settings.putIfAbsent(listener.prefix() + MECHANISMS, mechanism);
         addModules(settings, listener, controllers, Map.of());

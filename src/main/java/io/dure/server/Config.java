@@ -245,6 +245,9 @@ final class Config {
     if (setting.type() == Setting.Type.PASSWORD) {
       return "";
     }
+    if (setting.type() == Setting.Type.BOOLEAN && values.containsKey(setting)) {
+      return String.valueOf(values.get(setting));
+    }
     String standard =
         values.get(setting) instanceof Integer number ? number.toString() : setting.defaultValue();
     return given.getOrDefault(setting.key(), standard);

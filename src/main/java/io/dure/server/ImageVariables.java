@@ -21,6 +21,9 @@ final class ImageVariables {
   private static final String TOPICS = "KAFKA_CREATE_TOPICS";
   private static final String SEPARATOR = "KAFKA_CREATE_TOPICS_SEPARATOR";
 
+  /** Bitnami's list of founders: {@code ID@HOST:PORT:DIRECTORY-ID}, with commas. */
+  private static final String INITIAL_CONTROLLERS = "KAFKA_INITIAL_CONTROLLERS";
+
   /** Variables that name a file in {@code /etc/kafka/secrets}: a store, or a password. */
   private static final Map<String, String> SECRETS =
       Map.of(
@@ -56,12 +59,17 @@ final class ImageVariables {
   static boolean reads(String name) {
     return SECRETS.containsKey(name)
         || CLUSTER_IDS.contains(name)
-        || Set.of(TOPICS, SEPARATOR).contains(name);
+        || Set.of(TOPICS, SEPARATOR, INITIAL_CONTROLLERS).contains(name);
   }
 
   /** Returns the value; empty if the variable is not set or blank. */
   Optional<String> get(String name) {
     return Optional.ofNullable(variables.get(name)).map(String::trim).filter(v -> !v.isEmpty());
+  }
+
+  /** Whether the environment is a source of settings. */
+  boolean isUsed() {
+    return !variables.isEmpty();
   }
 
   List<String> names() {
@@ -79,6 +87,9 @@ final class ImageVariables {
     var settings = new HashMap<String, String>();
     CLUSTER_IDS.forEach(name -> get(name).ifPresent(id -> settings.put("cluster.id", id)));
     get(TOPICS).ifPresent(topics -> settings.put(InitialTopics.SETTING.key(), withCommas(topics)));
+    get(INITIAL_CONTROLLERS)
+        .map(list -> list.replaceAll("(:\\d+):[\\w-]{22}(?=\\s*(,|$))", "$1"))
+        .ifPresent(voters -> settings.put("controller.quorum.voters", voters));
     for (String name : JVM_OPTIONS) {
       Matcher option = JAAS_OPTION.matcher(get(name).orElse(""));
       while (option.find()) {

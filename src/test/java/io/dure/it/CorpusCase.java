@@ -49,7 +49,7 @@ final class CorpusCase {
       } else if (!path.isEmpty()) {
         service.files().computeIfAbsent(path, _ -> new StringBuilder()).append(line).append('\n');
       } else if (!line.isBlank() && !line.startsWith("#") && !line.equals("[all]")) {
-        if (!line.matches("[A-Z_0-9]+=.*|(volume|secret|command|expect) .*")) {
+        if (!line.matches("[A-Z][A-Z_0-9-]+=.*|(volume|secret|command|expect) .*")) {
           throw new IllegalArgumentException(file + ": unknown line: " + line);
         }
         service.lines().add(line);

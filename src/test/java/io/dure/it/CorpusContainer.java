@@ -46,9 +46,11 @@ final class CorpusContainer {
       Files.createDirectories(path(words[1]).getParent());
       Files.copy(secrets.resolve(words[0]), path(words[1]));
     }
-    String arguments = expand(String.join(" ", service.all("command")));
+    List<String> command =
+        new ArrayList<>(List.of("sh", path("/opt/dure/bin/entrypoint").toString()));
+    service.all("command").forEach(line -> command.addAll(List.of(expand(line).split(" ", -1))));
     process =
-        shell("exec \"$DURE_IMAGE_ROOT/opt/dure/bin/entrypoint\" " + arguments)
+        inContainer(command)
             .redirectErrorStream(true)
             .redirectOutput(path("/output").toFile())
             .start();
@@ -110,9 +112,9 @@ final class CorpusContainer {
     Files.writeString(path(path), text);
   }
 
-  /** A shell with the container's environment and nothing of the test's. */
-  private ProcessBuilder shell(String script) {
-    var builder = new ProcessBuilder("sh", "-c", script).directory(path("/var/lib/dure").toFile());
+  /** A process with the container's environment and nothing of the test's. */
+  private ProcessBuilder inContainer(List<String> command) {
+    var builder = new ProcessBuilder(command).directory(path("/var/lib/dure").toFile());
     Map<String, String> environment = builder.environment();
     environment.clear();
     environment.put("PATH", path("/opt/dure/bin") + ":" + System.getenv("PATH"));
@@ -142,7 +144,8 @@ final class CorpusContainer {
 
   /** Runs a command as {@code docker exec} would. */
   DureProcess.Said exec(String command) throws Exception {
-    return DureProcess.ended(shell(command).start(), command, (int) TIMEOUT.toSeconds());
+    return DureProcess.ended(
+        inContainer(List.of("sh", "-c", command)).start(), command, (int) TIMEOUT.toSeconds());
   }
 
   /** Waits until the broker is ready or has exited, and returns whether it is ready. */
