@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.NodeRoles;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
@@ -79,6 +80,9 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     List<Broker> brokers = new ArrayList<>();
     int open = 0;
     for (BrokerImage broker : image.brokers()) {
+      if (NodeRoles.isControllerOnly(broker)) {
+        continue;
+      }
       BrokerDuty brokerDuty = standings.getOrDefault(broker.node(), BrokerDuty.ABSENT);
       brokers.add(new Broker(broker.node(), broker.rack(), brokerDuty));
       open += brokerDuty == BrokerDuty.OPEN ? 1 : 0;
@@ -114,7 +118,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         for (NodeId node : partition.members()) {
-          if (image.broker(node).isEmpty()) {
+          if (image.broker(node).map(NodeRoles::isControllerOnly).orElse(true)) {
             unknown.add(node);
           }
         }

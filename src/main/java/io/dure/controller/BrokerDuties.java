@@ -3,6 +3,7 @@ package io.dure.controller;
 import io.dure.balance.BrokerDuty;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
+import io.dure.metadata.NodeRoles;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +34,9 @@ final class BrokerDuties {
   Map<NodeId, BrokerDuty> of(long graceMs) {
     Map<NodeId, BrokerDuty> standings = new TreeMap<>();
     for (BrokerImage broker : context.image().brokers()) {
-      standings.put(broker.node(), of(broker, graceMs));
+      if (!NodeRoles.isControllerOnly(broker)) {
+        standings.put(broker.node(), of(broker, graceMs));
+      }
     }
     return standings;
   }

@@ -1,10 +1,12 @@
 package io.dure.controller;
 
+import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.DurabilityLevel;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,10 +88,17 @@ final class BrokerRegistrations {
                 context.nextIncarnation(),
                 request.endpoint(),
                 request.rack(),
-                request.features())));
+                features(request))));
     reachDurabilityLevel();
     liveness.registered(node);
     return Optional.of(node);
+  }
+
+  /** A node that holds replicas remains a broker, because clients must be able to reach it. */
+  private List<FeatureRange> features(ControllerEvent.RegistrationRequested request) {
+    return context.loads().copies(request.node()) > 0
+        ? NodeRoles.withRole(request.features(), false)
+        : request.features();
   }
 
   /** Reaches the level that the brokers' own default for topics asks for, once all support it. */

@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.metadata.VotingSet;
@@ -17,8 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -134,7 +133,7 @@ final class ControllerContext {
    * no other replica can lead, it leads all the same.
    */
   boolean mayLead(NodeId node) {
-    return !image.isDrained(node) && !isStopping(node);
+    return !image.isDrained(node) && !isStopping(node) && !NodeRoles.isControllerOnly(image, node);
   }
 
   /** Whether the broker is live and {@link #mayLead}. */
@@ -157,14 +156,9 @@ final class ControllerContext {
     return settings.balance().with(image.configs().ofAllBrokers());
   }
 
-  /**
-   * Every broker on which replicas may be placed, dead or alive, sorted by id: the registered
-   * brokers and the voters.
-   */
+  /** Every broker on which replicas may be placed, dead or alive, sorted by id. */
   List<NodeId> knownBrokers() {
-    Set<NodeId> known = new TreeSet<>(image.voters());
-    image.brokers().forEach(broker -> known.add(broker.node()));
-    return List.copyOf(known);
+    return NodeRoles.replicaHosts(image);
   }
 
   /**

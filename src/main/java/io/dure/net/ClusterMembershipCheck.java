@@ -26,6 +26,13 @@ final class ClusterMembershipCheck {
                       + " recover-metadata --help)")
                   .formatted(name(one), one.cluster().get(), name(other), other.cluster().get()));
     }
+    Optional<String> oneId = one.configuredClusterId();
+    Optional<String> otherId = other.configuredClusterId();
+    if (oneId.isPresent() && otherId.isPresent() && !oneId.equals(otherId)) {
+      return Optional.of(
+          "%s is configured with the cluster id %s, but %s with %s; give all nodes of a cluster the same CLUSTER_ID (cluster.id)"
+              .formatted(name(one), oneId.get(), name(other), otherId.get()));
+    }
     boolean bothAreFounders =
         one.cluster().isEmpty()
             && other.cluster().isEmpty()
@@ -33,7 +40,7 @@ final class ClusterMembershipCheck {
             && !other.founders().isEmpty();
     if (bothAreFounders && !new HashSet<>(one.founders()).equals(new HashSet<>(other.founders()))) {
       return Optional.of(
-          "the founding members differ: %s was started with --cluster %s, but %s with %s; give all founders the same list"
+          "the founding members differ: %s was started with %s, but %s with %s; give all founders the same list in --cluster or controller.quorum.voters"
               .formatted(
                   name(one),
                   String.join(",", one.founders()),

@@ -48,6 +48,15 @@ public final class Listener implements SocketLoop.Channel {
   public static Listener bind(
       Endpoint address, List<SocketLoop> loops, PeerLinks peers, ListenerSecurity security)
       throws IOException {
+    return bind(address, loops, peers.inbound(), security);
+  }
+
+  static Listener bind(
+      Endpoint address,
+      List<SocketLoop> loops,
+      InboundConnections inbound,
+      ListenerSecurity security)
+      throws IOException {
     ServerSocketChannel server = ServerSocketChannel.open();
     try {
       server.configureBlocking(false);
@@ -57,7 +66,7 @@ public final class Listener implements SocketLoop.Channel {
       server.close();
       throw e;
     }
-    return new Listener(server, loops, peers.inbound(), security);
+    return new Listener(server, loops, inbound, security);
   }
 
   /** The port bound; the one chosen by the system if port 0 was asked for. */

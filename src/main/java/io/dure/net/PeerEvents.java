@@ -1,5 +1,6 @@
 package io.dure.net;
 
+import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.JoinRequest;
@@ -58,4 +59,15 @@ public interface PeerEvents {
    * @param reason names both brokers and what the operator can do
    */
   void refused(String reason);
+
+  /**
+   * The peer at the address is running, but the TLS handshake, the login or the check of this
+   * broker's principal has failed. Repeated with each attempt.
+   *
+   * @param reason the cause and the remedy
+   */
+  void rejected(Endpoint address, String reason);
+
+  /** The peer at the address has accepted this broker's credentials and responded to its hello. */
+  void accepted(Endpoint address);
 }

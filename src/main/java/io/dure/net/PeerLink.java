@@ -62,6 +62,9 @@ final class PeerLink implements SocketLoop.Channel {
     void gone(NodeId peer);
 
     void refused(String reason);
+
+    /** See {@link PeerEvents#rejected}. */
+    void rejected(Endpoint address, String reason);
   }
 
   private enum State {
@@ -244,10 +247,7 @@ final class PeerLink implements SocketLoop.Channel {
         logIn();
       }
     } catch (SSLException e) {
-      inboundConnections
-          .refusals()
-          .noStream(address, "the TLS handshake failed: " + e.getMessage());
-      close(e.toString());
+      onRejected(PeerRejections.ofHandshake(e));
     } catch (IOException e) {
       nextInPlaintext =
           !secure.hasHeard()
@@ -285,11 +285,16 @@ final class PeerLink implements SocketLoop.Channel {
       case OutgoingLogin.Step.Send(ByteBuffer frame) -> unsent.addHello(frame);
       case OutgoingLogin.Step.Complete _ -> greet();
       case OutgoingLogin.Step.Refused(String reason) -> {
-        inboundConnections.refusals().noStream(address, reason);
         delayMs = REFUSED_DELAY_MS;
-        close(reason);
+        onRejected(reason);
       }
     }
+  }
+
+  private void onRejected(String reason) {
+    inboundConnections.refusals().noStream(address, reason);
+    close(reason);
+    owner.rejected(address, reason);
   }
 
   // ---- greeting
@@ -301,17 +306,19 @@ final class PeerLink implements SocketLoop.Channel {
 
   private void read() throws IOException {
     ByteBuffer in = sockets.readBuffer();
-    int n = transport.orElseThrow().read(in);
-    if (n < 0) {
-      if (isProving()) {
-        inboundConnections
-            .refusals()
-            .noStream(
-                address,
-                "it closes the connection instead of taking this one for a broker; its log tells"
-                    + " why");
+    int n;
+    try {
+      n = transport.orElseThrow().read(in);
+    } catch (SSLException e) {
+      if (state == State.STREAMING) {
+        throw e;
       }
-      close("closed by the other side");
+      // With TLS 1.3 the peer checks this broker's certificate after the handshake has ended here.
+      onRejected(PeerRejections.ofHandshake(e));
+      return;
+    }
+    if (n < 0) {
+      onClosedByPeer();
       return;
     }
     in.flip();
@@ -334,11 +341,19 @@ final class PeerLink implements SocketLoop.Channel {
     }
   }
 
-  /** Whether the peer may close the connection as it does not take this node for a broker. */
-  private boolean isProving() {
-    return state == State.LOGGING_IN
-        || (state == State.GREETING
-            && (login.isPresent() || transport.orElseThrow() instanceof TlsTransport));
+  /** Until the peer has sent something, a proxy in front of a stopped peer may be what closes. */
+  private void onClosedByPeer() {
+    boolean heard =
+        transport.orElseThrow() instanceof TlsTransport
+            || login.filter(PeerLogin::isAnswered).isPresent();
+    if (heard && state == State.LOGGING_IN) {
+      delayMs = REFUSED_DELAY_MS;
+      onRejected(PeerRejections.LOGIN_CLOSED);
+    } else if (heard && state == State.GREETING) {
+      onRejected(PeerRejections.NOT_A_BROKER);
+    } else {
+      close("closed by the other side");
+    }
   }
 
   private void onAnswer(ByteBuffer frame) {

@@ -101,6 +101,15 @@ public final class PeerLinks implements Outbox {
         .run(() -> List.copyOf(openLinks.values()).forEach(link -> link.close("greeting anew")));
   }
 
+  /** Exchanges hellos with the peer at {@code address}, even if a connection to it is open. */
+  public void greetAnew(Endpoint address) {
+    sockets
+        .loop()
+        .run(() ->
+            Optional.ofNullable(links.get(address)).ifPresent(link -> link.close("greeting anew")));
+    dial(address);
+  }
+
   @Override
   public long waitingBytes(NodeId peer) {
     PeerLink link = openLinks.get(peer);
@@ -230,6 +239,7 @@ public final class PeerLinks implements Outbox {
 
     @Override
     public boolean welcomed(PeerLink link, PeerHello peer) {
+      events.accepted(link.address());
       PeerLink other = openLinks.putIfAbsent(peer.node(), link);
       if (other != null && other != link) {
         return false;
@@ -259,6 +269,11 @@ public final class PeerLinks implements Outbox {
     @Override
     public void refused(String reason) {
       events.refused(reason);
+    }
+
+    @Override
+    public void rejected(Endpoint address, String reason) {
+      events.rejected(address, reason);
     }
   }
 }

@@ -13,6 +13,7 @@ final class PeerLogin {
   private final OutgoingLogin login;
   private final SocketLoop sockets;
   private final Consumer<OutgoingLogin.Step> then;
+  private boolean answered;
   private boolean cancelled;
 
   /**
@@ -28,7 +29,13 @@ final class PeerLogin {
     then.accept(login.begin());
   }
 
+  /** Whether the peer has responded to a request of this login. */
+  boolean isAnswered() {
+    return answered;
+  }
+
   void onAnswer(ByteBuffer frame) {
+    answered = true;
     Thread.ofVirtual()
         .name("log in at a peer")
         .start(() -> {

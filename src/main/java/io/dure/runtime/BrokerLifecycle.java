@@ -4,6 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.controller.ControllerEvent;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.Feature;
+import io.dure.metadata.NodeRoles;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.PreviousIncarnations;
@@ -136,7 +137,8 @@ final class BrokerLifecycle {
             settings.process(),
             settings.endpoint(),
             settings.rack(),
-            PreviousIncarnations.with(Feature.supported()));
+            NodeRoles.withRole(
+                PreviousIncarnations.with(Feature.supported()), settings.controllerOnly()));
     Optional<NodeId> leader = metadata.published().leader();
     if (leader.isPresent() && !metadata.hasLostContactWithLeader()) {
       context.sender().send(leader.get(), registration);

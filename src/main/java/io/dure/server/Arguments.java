@@ -121,7 +121,7 @@ final class Arguments {
             arguments.fromFile,
             environment ? variables : Map.of(),
             arguments.fromFlags);
-    Map<String, String> all = VoterSettings.withMembers(sources.combine(variables));
+    Map<String, String> all = sources.combine(variables);
     ZooKeeperSettings.rejectCluster(all);
     return all;
   }

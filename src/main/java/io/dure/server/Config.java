@@ -23,6 +23,7 @@ final class Config {
   private final List<String> withoutEffect;
   private final List<String> notices;
   private final List<ListenerConfig> listeners;
+  private final Optional<VoterConfig> voters;
 
   /** A Kafka setting that gives, in a larger unit, the value of a setting in milliseconds. */
   private record LargerUnit(String inMs, long unitMs) {}
@@ -44,7 +45,9 @@ final class Config {
       Map<String, String> topicDefaults,
       List<String> withoutEffect,
       List<String> notices,
-      List<ListenerConfig> listeners) {
+      List<ListenerConfig> listeners,
+      Optional<VoterConfig> voters) {
+    this.voters = voters;
     this.listeners = List.copyOf(listeners);
     this.topicDefaults = Map.copyOf(topicDefaults);
     this.given = Map.copyOf(given);
@@ -56,7 +59,8 @@ final class Config {
   /** Checks all settings and throws at the first invalid one. */
   static Config of(Map<String, String> written) throws ConfigException {
     List<String> notices = new ArrayList<>();
-    Map<String, String> asGiven = LimitedSettings.limit(written, notices::add);
+    Map<String, String> asGiven =
+        VoterSettings.prepare(LimitedSettings.limit(written, notices::add));
     var values = new HashMap<Setting<?>, Object>();
     var kafka = new KafkaListeners(asGiven);
     var read = new HashSet<String>();
@@ -64,6 +68,7 @@ final class Config {
     for (KafkaListeners.Listener listener : kafka.all()) {
       listeners.add(ListenerSettings.read(asGiven, listener, read));
     }
+    Optional<VoterConfig> voters = VoterSettings.read(asGiven, kafka, read);
     var given = new HashMap<>(asGiven);
     given.computeIfPresent(Settings.LISTENERS.key(), (_, _) -> text(kafka.all()));
     listeners.getFirst().tls().ifPresent(tls -> given.putAll(tls.ssl()));
@@ -96,7 +101,7 @@ final class Config {
     if (!asGiven.containsKey(Settings.LISTENERS.key())) {
       AdvertisedAddress.unreachableByDefault(listeners.getFirst()).ifPresent(notices::add);
     }
-    if (!kafka.leftOut().isEmpty()) {
+    if (voters.isEmpty() && !kafka.leftOut().isEmpty()) {
       notices.add(
           "listeners not opened, as controllers use the one of brokers: " + text(kafka.leftOut()));
     }
@@ -105,7 +110,8 @@ final class Config {
       withoutEffect = unused.keys();
       unused.lines().forEach(line -> notices.add("settings without effect here: " + line));
     }
-    var config = new Config(given, values, topicDefaults(given), withoutEffect, notices, listeners);
+    var config =
+        new Config(given, values, topicDefaults(given), withoutEffect, notices, listeners, voters);
     config.checkTogether();
     return config;
   }
@@ -238,6 +244,16 @@ final class Config {
   /** The listeners to be opened; the first one is for brokers, too. */
   List<ListenerConfig> listeners() {
     return listeners;
+  }
+
+  /** Kafka's voter list; empty if there is none, or if --cluster or --join is given. */
+  Optional<VoterConfig> voters() {
+    return voters;
+  }
+
+  /** The setting {@code cluster.id}, or CLUSTER_ID of Kafka's images. */
+  Optional<String> clusterId() throws ConfigException {
+    return VoterSettings.clusterId(given);
   }
 
   /** The value as text: as given, or the default; nothing for a password. */

@@ -175,7 +175,7 @@ final class KafkaListeners {
     return address;
   }
 
-  private Protocol protocolOf(String listener) throws ConfigException {
+  Protocol protocolOf(String listener) throws ConfigException {
     Optional<Protocol> protocol =
         Optional.ofNullable(protocols.get(listener)).or(() -> protocol(listener));
     if (protocol.isPresent()) {

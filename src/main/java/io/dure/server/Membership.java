@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * the ids from each other's hellos, and a broker that joins learns the voters from any member.
  * Confined to the main thread.
  */
-final class Membership {
+final class Membership implements VoterSource {
   /** An entry of {@code --cluster}. */
   private record Founder(Optional<NodeId> id, Endpoint address) {}
 
@@ -114,8 +114,28 @@ final class Membership {
     return addresses;
   }
 
-  /** The default node id: the position in {@code --cluster}, else 1. */
+  /**
+   * The addresses at which a new secure node may redeem its join token. It cannot ask the voters
+   * for their inter-broker addresses before it has a certificate, so it tries its own port.
+   */
+  static List<Endpoint> tokenAddresses(Config config, Optional<MetaProperties> stored)
+      throws ConfigException {
+    var addresses = new ArrayList<>(addresses(config, stored));
+    ListenerConfig own = config.listeners().getFirst();
+    int port = own.advertised().orElse(own.address()).port();
+    config.voters().stream()
+        .flatMap(list -> list.voters().stream())
+        .map(voter -> new Endpoint(voter.address().host(), port))
+        .distinct()
+        .forEach(addresses::add);
+    return addresses;
+  }
+
+  /** The default node id: that of the only voter, the position in {@code --cluster}, else 1. */
   static NodeId defaultId(Config config, Endpoint own) throws ConfigException {
+    if (config.voters().isPresent()) {
+      return config.voters().get().defaultId();
+    }
     List<Founder> founders = founders(config.list(Settings.CLUSTER));
     for (int i = 0; i < founders.size(); i++) {
       if (founders.get(i).address().equals(own)) {
@@ -167,15 +187,13 @@ final class Membership {
         founders.size() > 1 || !self.containsAll(joined(config)));
   }
 
-  Optional<List<NodeId>> voters() {
+  @Override
+  public Optional<List<NodeId>> voters() {
     return voters;
   }
 
-  /**
-   * Takes the hello of another broker. Returns true if the voters are known now and were not
-   * before.
-   */
-  boolean onMet(PeerHello peer) throws ConfigException {
+  @Override
+  public boolean onMet(PeerHello peer) throws ConfigException {
     if (voters.isPresent()) {
       return false;
     }
@@ -210,8 +228,13 @@ final class Membership {
     return true;
   }
 
-  /** Describes what the start waits for. */
-  String waitsFor() {
+  @Override
+  public int fatalRejections() {
+    return voters.isEmpty() && !joining ? 1 : addresses.size() / 2 + 1;
+  }
+
+  @Override
+  public String waitsFor() {
     return joining
         ? "an answer of a member of the cluster, at " + addresses
         : "all founding members to be there: of " + addresses + " it has met " + met;

@@ -23,9 +23,16 @@ import java.util.stream.Collectors;
  * @param members addresses of the other brokers, for the next start
  * @param version of the data directory's format: 2 once it may hold files of storage version 2, so
  *     that earlier releases reject it
+ * @param controllerOnly whether the node has run with {@code process.roles=controller} since the
+ *     directory was created. Earlier releases ignore this key and place replicas on such a node.
  */
 record MetaProperties(
-    NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members, int version) {
+    NodeId node,
+    Optional<UUID> cluster,
+    List<NodeId> voters,
+    List<String> members,
+    int version,
+    boolean controllerOnly) {
   static final String NAME = "meta.properties";
   static final String FRESH = "meta.properties.new";
   private static final List<String> VERSIONS = List.of("1", "2");
@@ -38,7 +45,7 @@ record MetaProperties(
 
   /** The identity of a data directory of version 1, which every release reads. */
   MetaProperties(NodeId node, Optional<UUID> cluster, List<NodeId> voters, List<String> members) {
-    this(node, cluster, voters, members, 1);
+    this(node, cluster, voters, members, 1, false);
   }
 
   /**
@@ -108,7 +115,8 @@ record MetaProperties(
         cluster.isEmpty() ? Optional.empty() : Optional.of(UUID.fromString(cluster)),
         voters,
         items(properties, "members"),
-        Integer.parseInt(properties.getProperty("version")));
+        Integer.parseInt(properties.getProperty("version")),
+        "controller".equals(properties.getProperty("process.roles")));
   }
 
   private static List<String> items(Properties properties, String key) {
@@ -119,13 +127,14 @@ record MetaProperties(
   /** Replaces the file atomically; durable on return. */
   void write(Disk disk) {
     String text =
-        "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\n"
+        "version=%d\nnode.id=%d\ncluster.id=%s\nvoters=%s\nmembers=%s\n%s"
             .formatted(
                 version,
                 node.value(),
                 cluster.map(UUID::toString).orElse(""),
                 voters.stream().map(id -> "" + id.value()).collect(Collectors.joining(",")),
-                String.join(",", members));
+                String.join(",", members),
+                controllerOnly ? "process.roles=controller\n" : "");
     disk.delete(FRESH);
     try (DiskFile file = disk.open(FRESH)) {
       file.write(0, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
@@ -136,18 +145,22 @@ record MetaProperties(
   }
 
   MetaProperties withVoters(List<NodeId> known) {
-    return new MetaProperties(node, cluster, known, members, version);
+    return new MetaProperties(node, cluster, known, members, version, controllerOnly);
   }
 
   MetaProperties withCluster(UUID id) {
-    return new MetaProperties(node, Optional.of(id), voters, members, version);
+    return new MetaProperties(node, Optional.of(id), voters, members, version, controllerOnly);
   }
 
   MetaProperties withMembers(List<String> addresses) {
-    return new MetaProperties(node, cluster, voters, addresses, version);
+    return new MetaProperties(node, cluster, voters, addresses, version, controllerOnly);
   }
 
   MetaProperties upgraded() {
-    return new MetaProperties(node, cluster, voters, members, 2);
+    return new MetaProperties(node, cluster, voters, members, 2, controllerOnly);
+  }
+
+  MetaProperties withControllerOnly(boolean only) {
+    return new MetaProperties(node, cluster, voters, members, version, only);
   }
 }

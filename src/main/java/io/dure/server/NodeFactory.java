@@ -43,7 +43,8 @@ final class NodeFactory {
         identity.meta().cluster().isEmpty(),
         config.get(Settings.SCRUB_INTERVAL_MS),
         config.get(Settings.UNCLEAN_RESTART_WAIT_MS),
-        JournalSettings.DEFAULT);
+        JournalSettings.DEFAULT,
+        identity.meta().controllerOnly());
   }
 
   private static ControllerSettings controllerSettings(Config config) {

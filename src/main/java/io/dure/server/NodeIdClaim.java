@@ -4,18 +4,14 @@ import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.metadata.Feature;
 import io.dure.net.BrokerSecurity;
-import io.dure.net.login.OutgoingLogin;
-import io.dure.net.tls.Tls;
 import io.dure.wire.PeerHello;
-import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -34,12 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class NodeIdClaim {
   private static final Logger log = LoggerFactory.getLogger(NodeIdClaim.class);
-  private static final int CONNECT_MS = 1_500;
-  private static final int ANSWER_MS = 3_000;
   private static final int RETRY_MS = 500;
-
-  /** Limit of a response, in bytes. */
-  private static final int MAX_RESPONSE_BYTES = 8 << 20;
 
   /** A version of the Metadata API whose response header has no tagged fields. */
   private static final short METADATA = 2;
@@ -51,7 +42,7 @@ final class NodeIdClaim {
   private final UUID process;
   private final Endpoint own;
   private final BrokerSecurity security;
-  private Optional<Socket> claim = Optional.empty();
+  private Optional<PeerSocket> claim = Optional.empty();
 
   /**
    * @param members addresses of members of the cluster
@@ -67,29 +58,37 @@ final class NodeIdClaim {
   }
 
   /**
-   * Asks the members in turn until one has accepted an id. Waits without limit, as a broker with an
-   * id does for its members.
+   * Asks the members in turn until one has accepted an id. Waits without limit for members that are
+   * not running, and throws if most members reject this broker's credentials.
    */
   NodeId claim() throws ConfigException, InterruptedException {
+    var rejections = new StartRejections();
     for (int round = 0; ; round++) {
       for (Endpoint member : members) {
         try {
           return claimFrom(member);
         } catch (PeerHello.OtherVersion e) {
           throw new ConfigException(String.valueOf(e.getMessage()));
+        } catch (PeerSocket.Rejected e) {
+          rejections.onRejected(member, String.valueOf(e.getMessage()), nowMs());
         } catch (IOException e) {
           if (round % 20 == 0) {
             log.info("{} gives no number yet: {}", member, e.toString());
           }
         }
       }
+      rejections.check(members.size() / 2 + 1, nowMs());
       Thread.sleep(RETRY_MS);
     }
   }
 
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
   /** Closes the reservation: the broker has peer connections of its own now. */
   void release() {
-    claim.ifPresent(NodeIdClaim::close);
+    claim.ifPresent(PeerSocket::close);
     claim = Optional.empty();
   }
 
@@ -98,21 +97,21 @@ final class NodeIdClaim {
     String refusal = "";
     for (int i = 0; i < TRIES; i++) {
       NodeId wanted = new NodeId(number + i);
-      Socket socket = connect(member);
+      PeerSocket socket = PeerSocket.connect(member, security);
       switch (greet(socket, wanted)) {
         case PeerHello.Answer.Welcome(PeerHello by) -> {
           if (by.cluster().isEmpty()) {
-            close(socket);
+            socket.close();
             throw new IOException("it belongs to no cluster yet");
           }
           if (!by.voters().contains(wanted)) {
             claim = Optional.of(socket);
             return wanted;
           }
-          close(socket);
+          socket.close();
         }
         case PeerHello.Answer.Refusal(String reason, PeerHello _) -> {
-          close(socket);
+          socket.close();
           refusal = reason;
         }
       }
@@ -121,76 +120,16 @@ final class NodeIdClaim {
         "%s lets this node in under none of %d numbers: %s".formatted(member, TRIES, refusal));
   }
 
-  private Socket connect(Endpoint member) throws IOException {
-    Socket plain = open(member);
-    Optional<Tls> tls = security.tls();
-    if (tls.isEmpty()) {
-      return loggedIn(plain);
-    }
-    Socket encrypted;
-    try {
-      encrypted = tls.get().connect(plain, member);
-    } catch (IOException e) {
-      close(plain);
-      if (tls.get().allowsPlaintext()) {
-        return open(member);
-      }
-      throw e;
-    }
-    return loggedIn(encrypted);
-  }
-
-  /** Logs in as brokers do, if they do. */
-  private Socket loggedIn(Socket socket) throws IOException {
-    Optional<OutgoingLogin> login = security.account().map(OutgoingLogin::new);
-    if (login.isEmpty()) {
-      return socket;
-    }
-    OutgoingLogin.Step next = login.get().begin();
-    while (next instanceof OutgoingLogin.Step.Send(ByteBuffer frame)) {
-      send(socket, frame);
-      next = login.get().onAnswer(receive(socket));
-    }
-    if (next instanceof OutgoingLogin.Step.Refused(String reason)) {
-      close(socket);
-      throw new IOException(reason);
-    }
-    return socket;
-  }
-
-  private static Socket open(Endpoint member) throws IOException {
-    var socket = new Socket();
-    try {
-      socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_MS);
-      socket.setSoTimeout(ANSWER_MS);
-      return socket;
-    } catch (IOException e) {
-      close(socket);
-      throw e;
-    }
-  }
-
-  private static void close(Socket socket) {
-    try {
-      socket.close();
-    } catch (IOException e) {
-      log.debug("closing a claim", e);
-    }
-  }
-
-  private PeerHello.Answer greet(Socket socket, NodeId as) throws IOException {
+  private PeerHello.Answer greet(PeerSocket socket, NodeId as) throws IOException {
     var hello =
         new PeerHello(as, process, Optional.empty(), own, List.of(), List.of())
             .supporting(Feature.supported())
             .at(System.currentTimeMillis());
     try {
-      send(socket, hello.requestFrame());
-      return PeerHello.readAnswer(receive(socket));
-    } catch (PeerHello.OtherVersion e) {
+      return socket.greet(hello);
+    } catch (IOException | PeerHello.OtherVersion e) {
+      socket.close();
       throw e;
-    } catch (IOException | RuntimeException e) {
-      close(socket);
-      throw new IOException("it does not greet as a member does: " + e, e);
     }
   }
 
@@ -198,11 +137,10 @@ final class NodeIdClaim {
   private int largestKnownTo(Endpoint member) throws IOException {
     var ask = new MetadataRequest(new MetadataRequestData().setTopics(List.of()), METADATA);
     ByteBuffer body = ask.serializeWithHeader(new RequestHeader(ApiKeys.METADATA, METADATA, "", 0));
-    try (Socket socket = connect(member)) {
-      send(
-          socket,
-          ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body).flip());
-      ByteBuffer answer = receive(socket);
+    try (PeerSocket socket = PeerSocket.connect(member, security)) {
+      ByteBuffer answer =
+          socket.exchange(
+              ByteBuffer.allocate(4 + body.remaining()).putInt(body.remaining()).put(body).flip());
       answer.getInt(); // correlation id
       return new MetadataResponseData(new ByteBufferAccessor(answer), METADATA)
           .brokers().stream().mapToInt(MetadataResponseBroker::nodeId).max().orElseThrow();
@@ -219,26 +157,8 @@ final class NodeIdClaim {
    * nodes why.
    */
   private void findReason(Endpoint member) throws IOException {
-    try (Socket socket = connect(member)) {
+    try (PeerSocket socket = PeerSocket.connect(member, security)) {
       greet(socket, new NodeId(0));
     }
-  }
-
-  private static void send(Socket socket, ByteBuffer frame) throws IOException {
-    var bytes = new byte[frame.remaining()];
-    frame.get(bytes);
-    socket.getOutputStream().write(bytes);
-    socket.getOutputStream().flush();
-  }
-
-  private static ByteBuffer receive(Socket socket) throws IOException {
-    var in = new DataInputStream(socket.getInputStream());
-    int bytes = in.readInt();
-    if (bytes < 0 || bytes > MAX_RESPONSE_BYTES) {
-      throw new IOException("an answer of " + bytes + " bytes");
-    }
-    var body = new byte[bytes];
-    in.readFully(body);
-    return ByteBuffer.wrap(body);
   }
 }

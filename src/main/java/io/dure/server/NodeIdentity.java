@@ -21,6 +21,7 @@ final class NodeIdentity {
   private final Disk disk;
   private final UUID process;
   private final List<String> founders;
+  private final Optional<String> configuredClusterId;
   private final DataFolderHistory dataFolderHistory;
   private Optional<NodeIdClaim> claim = Optional.empty();
   private volatile MetaProperties meta;
@@ -38,9 +39,12 @@ final class NodeIdentity {
       throws ConfigException, InterruptedException {
     this.disk = disk;
     this.process = process;
-    this.founders = config.list(Settings.CLUSTER);
+    this.configuredClusterId = config.clusterId();
     Endpoint listen = config.get(Settings.LISTENERS);
     meta = read(config, folder, listen, security);
+    NodeId self = meta.node();
+    founders =
+        config.voters().map(list -> list.founders(self)).orElse(config.list(Settings.CLUSTER));
     dataFolderHistory = Node.lives(disk).and(process);
     hello = helloFrom(listen);
   }
@@ -49,6 +53,7 @@ final class NodeIdentity {
       Config config, String folder, Endpoint listen, BrokerSecurity security)
       throws ConfigException, InterruptedException {
     Optional<MetaProperties> found = DataFolder.owner(disk, folder);
+    boolean controllerOnly = config.voters().filter(VoterConfig::isControllerOnly).isPresent();
     boolean given = config.isGiven(Settings.NODE_ID);
     if (found.isPresent()) {
       NodeId owner = found.get().node();
@@ -57,7 +62,12 @@ final class NodeIdentity {
             "the data folder %s belongs to node %d, but this node was started as node %d; leave --node away, or choose another folder with --data"
                 .formatted(folder, owner.value(), config.get(Settings.NODE_ID)));
       }
-      return found.get();
+      MetaProperties stored = found.get();
+      if (stored.controllerOnly() && !controllerOnly) {
+        stored = stored.withControllerOnly(false);
+        stored.write(disk);
+      }
+      return stored;
     }
     NodeId self;
     if (given) {
@@ -69,13 +79,15 @@ final class NodeIdentity {
     } else {
       self = Membership.defaultId(config, listen);
     }
-    return new MetaProperties(self, Optional.empty(), List.of(), List.of());
+    return new MetaProperties(self, Optional.empty(), List.of(), List.of())
+        .withControllerOnly(controllerOnly);
   }
 
   private PeerHello helloFrom(Endpoint address) {
     return new PeerHello(meta.node(), process, meta.cluster(), address, founders, meta.voters())
         .supporting(Feature.supported())
-        .remembering(dataFolderHistory);
+        .remembering(dataFolderHistory)
+        .configuredFor(configuredClusterId);
   }
 
   NodeId node() {

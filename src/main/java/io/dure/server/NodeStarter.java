@@ -72,8 +72,13 @@ final class NodeStarter {
     return state instanceof State.Waiting ? Optional.of(check.describeWait()) : Optional.empty();
   }
 
+  /** Whether the node has started as the only voter. */
+  boolean isAlone() {
+    return state instanceof State.StartedAlone;
+  }
+
   /** Whether the node has started as the only voter, and a peer has objected too late. */
   boolean hasDiverged() {
-    return state instanceof State.StartedAlone && check.isOutdated();
+    return isAlone() && check.isOutdated();
   }
 }

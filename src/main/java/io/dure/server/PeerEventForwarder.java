@@ -1,5 +1,6 @@
 package io.dure.server;
 
+import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.PeerEvents;
@@ -48,6 +49,12 @@ final class PeerEventForwarder implements PeerEvents {
 
     /** Gets the reason why a peer does not belong to this broker's cluster. */
     void onRefused(String reason);
+
+    /** See {@link PeerEvents#rejected}. */
+    void onRejected(Endpoint address, String reason);
+
+    /** See {@link PeerEvents#accepted}. */
+    void onAccepted(Endpoint address);
   }
 
   /**
@@ -136,5 +143,15 @@ final class PeerEventForwarder implements PeerEvents {
   @Override
   public void refused(String reason) {
     listener.onRefused(reason);
+  }
+
+  @Override
+  public void rejected(Endpoint address, String reason) {
+    listener.onRejected(address, reason);
+  }
+
+  @Override
+  public void accepted(Endpoint address) {
+    listener.onAccepted(address);
   }
 }

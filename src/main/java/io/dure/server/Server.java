@@ -21,11 +21,13 @@ import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.server.ClusterEntry.Task;
 import io.dure.wire.PeerHello;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -62,10 +64,6 @@ final class Server {
   /** Bound of the main thread's task queue, which no start comes near. */
   private static final int TASKS = 10_000;
 
-  private interface Task {
-    void run() throws ConfigException;
-  }
-
   private final Config config;
   private final Consumer<String> announce;
   private final PeerComparedClock clock = new PeerComparedClock(MovableClock.ofThisProcess());
@@ -89,7 +87,7 @@ final class Server {
   private final PeerEventForwarder peerEvents;
   private final PeerLinks peers;
   private final NodeConsole console;
-  private final Membership membership;
+  private final ClusterEntry entry;
   private final OnlyVoterCheck onlyVoterCheck;
   private final NodeStarter starter;
   private final InitialResources initialResources;
@@ -141,10 +139,9 @@ final class Server {
     listeners.bind(threads.sockets(), peers);
     addresses = listeners.addresses(identity.node());
     identity.advertise(addresses.main(), addresses.further());
-    membership = Membership.of(config, identity.meta(), identity.address());
-    onlyVoterCheck =
-        membership.onlyVoterCheck(
-            config, List.of(identity.address(), config.get(Settings.LISTENERS)));
+    entry = new ClusterEntry(config, identity, listeners, clock, new EntryHost());
+    entry.bind(threads.sockets());
+    onlyVoterCheck = entry.onlyVoterCheck();
     starter = new NodeStarter(onlyVoterCheck, clock);
     peers.introduce(identity.hello());
   }
@@ -176,15 +173,13 @@ final class Server {
                 + " with --secure (docs/security.md), or listen on 127.0.0.1",
             address));
     threads.start();
-    membership.addresses().forEach(peers::dial);
-    if (config.list(Settings.CLUSTER).size() > 1) {
+    if (identity.hello().founders().size() > 1) {
       introduce(); // the other founders need the token before this node serves
     }
-    if (membership.voters().isPresent()) {
-      openNode(identity.meta(), membership.voters().get());
-    }
+    entry.start();
     // Not before: brokers that connect are told if their data folder is too old, as the node knows.
     listeners.start();
+    threads.first().schedule(entry.memberWaitMs(), () -> post(entry::onMembersAwaited));
     console.open(identity.address().host()); // while the event loops open the replicas
     threads.first().schedule(REPORT_EVERY_MS, this::report);
     threads.first().schedule(COMPARE_CLOCKS_EVERY_MS, this::compareClocks);
@@ -216,17 +211,7 @@ final class Server {
     @Override
     public void onMet(PeerHello peer) {
       addresses.met(peer);
-      post(() -> {
-        if (peer.cluster().isPresent()) {
-          onlyVoterCheck.onMember(peer.node());
-        }
-        if (membership.onMet(peer)) {
-          MetaProperties meta = identity.meta();
-          openNode(
-              peer.cluster().map(meta::withCluster).orElse(meta),
-              membership.voters().orElseThrow());
-        }
-      });
+      post(() -> entry.onMet(peer));
     }
 
     @Override
@@ -251,6 +236,49 @@ final class Server {
     @Override
     public void onRefused(String reason) {
       Server.this.onRefused(reason);
+    }
+
+    @Override
+    public void onRejected(Endpoint address, String reason) {
+      post(() -> entry.onRejected(address, reason));
+    }
+
+    @Override
+    public void onAccepted(Endpoint address) {
+      post(() -> entry.onAccepted(address));
+    }
+  }
+
+  private final class EntryHost implements ClusterEntry.Host {
+    @Override
+    public void post(Task task) {
+      Server.this.post(task);
+    }
+
+    @Override
+    public void dial(Endpoint address) {
+      peers.dial(address);
+    }
+
+    @Override
+    public void greet(Endpoint address) {
+      peers.greetAnew(address);
+    }
+
+    @Override
+    public Set<NodeId> connected() {
+      return peerEvents.connected();
+    }
+
+    @Override
+    public boolean isOnlyVoter() {
+      return starter.isAlone();
+    }
+
+    @Override
+    public void open(Optional<UUID> cluster, List<NodeId> voters) {
+      MetaProperties meta = identity.meta();
+      openNode(cluster.map(meta::withCluster).orElse(meta), voters);
     }
   }
 
@@ -312,8 +340,12 @@ final class Server {
   }
 
   private void remember(MetaProperties meta) {
+    boolean joined = identity.meta().cluster().isEmpty() && meta.cluster().isPresent();
     identity.store(meta);
     peers.introduce(identity.hello());
+    if (joined) {
+      post(entry::onClusterKnown); // after the hellos that were answered without the cluster id
+    }
   }
 
   private void openForRequests() {
@@ -351,6 +383,7 @@ final class Server {
                 image.configs().inForce(identity.node(), BrokerKeys.MAX_CONNECTIONS, connections)));
     if (!serving && node.filter(Node::isServing).isPresent()) {
       serving = true;
+      entry.onServing();
       identity.releaseClaim();
       openForRequests();
       log.info("serving after {} ms", clock.nowMs() - startedMs);
@@ -394,10 +427,11 @@ final class Server {
   private void report() {
     post(() -> {
       starter.startIfAllowed();
+      entry.checkRejections();
       if (starter.waitsFor().isPresent()) {
         log.warn("still waiting for {}", starter.waitsFor().get());
       } else if (node.isEmpty()) {
-        log.info("waiting for {}", membership.waitsFor());
+        log.info("waiting for {}", entry.waitsFor());
       } else if (!serving) {
         exitIfMetadataIsLost();
         log.info(

@@ -55,11 +55,17 @@ final class ServerListeners {
         new BrokerSecurity(
             securities.getFirst(), AuthorizerServerSettings.authorizer(config).map(users::brokers));
     boolean hasPeers = config.isGiven(Settings.CLUSTER) || config.isGiven(Settings.JOIN);
-    if (hasPeers && !brokers.canProve()) {
-      throw new ConfigException(
-          "the listener of brokers, %s, asks for logins, and this node has none for the other nodes: give the username and password of the brokers with listener.name.NAME.MECHANISM.sasl.jaas.config, the same ones on every node"
-              .formatted(configs.getFirst().name()));
+    if (hasPeers) {
+      BrokerCredentialsCheck.checkUsable(configs.getFirst().name(), brokers);
     }
+  }
+
+  /** Reads the certificates and the users of the controller listener. */
+  BrokerSecurity ofControllers(ListenerConfig listener, NodeUsers users, Clock clock)
+      throws ConfigException {
+    boolean unsecured = listener.tls().isEmpty() && listener.logins().isEmpty();
+    return new BrokerSecurity(
+        security(listener, users, clock, true), unsecured ? Optional.empty() : brokers.rights());
   }
 
   private ListenerSecurity security(

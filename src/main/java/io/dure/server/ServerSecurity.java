@@ -50,7 +50,10 @@ final class ServerSecurity {
     Optional<MetaProperties> owner = DataFolder.owner(disk, disk.root().toString());
     NodeSecurity security =
         NodeSecurity.open(
-            disk.root(), SecureSettings.token(config), Membership.addresses(config, owner), clock);
+            disk.root(),
+            SecureSettings.token(config),
+            Membership.tokenAddresses(config, owner),
+            clock);
     var opened = new ServerSecurity(config, Optional.of(security));
     security.renew(opened.ownHosts());
     return opened;

@@ -31,6 +31,8 @@ import java.util.UUID;
  * @param missing a process of the receiving node that its data folder has no record of
  * @param furtherListeners the node's listeners that are for clients alone. Nodes of earlier
  *     releases have none and ignore those of others.
+ * @param configuredClusterId the node's setting {@code cluster.id}. Nodes of earlier releases do
+ *     not send it and ignore it.
  */
 public record PeerHello(
     NodeId node,
@@ -43,7 +45,8 @@ public record PeerHello(
     long wallMs,
     DataFolderHistory dataFolderHistory,
     Optional<UUID> missing,
-    List<ListenerAddress> furtherListeners) {
+    List<ListenerAddress> furtherListeners,
+    Optional<String> configuredClusterId) {
   public static final short API_KEY = 10_000;
 
   /**
@@ -79,7 +82,8 @@ public record PeerHello(
         0,
         DataFolderHistory.NONE,
         Optional.empty(),
-        List.of());
+        List.of(),
+        Optional.empty());
   }
 
   public PeerHello {
@@ -128,7 +132,8 @@ public record PeerHello(
         wallMs,
         dataFolderHistory,
         missing,
-        furtherListeners);
+        furtherListeners,
+        configuredClusterId);
   }
 
   /** This handshake with the features that the node's program supports. */
@@ -144,7 +149,8 @@ public record PeerHello(
         wallMs,
         dataFolderHistory,
         missing,
-        furtherListeners);
+        furtherListeners,
+        configuredClusterId);
   }
 
   /** This handshake with the time at which it is sent. */
@@ -160,7 +166,8 @@ public record PeerHello(
         nowWallMs,
         dataFolderHistory,
         missing,
-        furtherListeners);
+        furtherListeners,
+        configuredClusterId);
   }
 
   /** This handshake with the newest processes that used the node's data folder. */
@@ -178,7 +185,8 @@ public record PeerHello(
         wallMs,
         new DataFolderHistory(newest, remembered.registeredAt()),
         missing,
-        furtherListeners);
+        furtherListeners,
+        configuredClusterId);
   }
 
   /**
@@ -197,7 +205,8 @@ public record PeerHello(
         wallMs,
         dataFolderHistory,
         unknown,
-        furtherListeners);
+        furtherListeners,
+        configuredClusterId);
   }
 
   /** This handshake with the node's listeners that are for clients alone. */
@@ -213,7 +222,25 @@ public record PeerHello(
         wallMs,
         dataFolderHistory,
         missing,
-        further);
+        further,
+        configuredClusterId);
+  }
+
+  /** This handshake with the node's setting {@code cluster.id}. */
+  public PeerHello configuredFor(Optional<String> clusterId) {
+    return new PeerHello(
+        node,
+        process,
+        cluster,
+        endpoint,
+        founders,
+        voters,
+        features,
+        wallMs,
+        dataFolderHistory,
+        missing,
+        furtherListeners,
+        clusterId);
   }
 
   /** The request as a whole frame, length included. */
@@ -321,6 +348,8 @@ public record PeerHello(
             new ListenerAddress(string(in), new Endpoint(string(in), in.getInt())));
       }
     }
+    Optional<String> configuredClusterId =
+        in.hasRemaining() && in.get() != 0 ? Optional.of(string(in)) : Optional.empty();
     return new PeerHello(
         node,
         process,
@@ -332,7 +361,8 @@ public record PeerHello(
         wallMs,
         dataFolderHistory,
         missing,
-        furtherListeners);
+        furtherListeners,
+        configuredClusterId);
   }
 
   private static int count(ByteBuffer in) {
@@ -382,6 +412,10 @@ public record PeerHello(
       out.writeUTF(listener.name());
       out.writeUTF(listener.address().host());
       out.writeInt(listener.address().port());
+    }
+    out.writeBoolean(configuredClusterId.isPresent());
+    if (configuredClusterId.isPresent()) {
+      out.writeUTF(configuredClusterId.get());
     }
   }
 

@@ -120,6 +120,12 @@ final class ToyServer implements AutoCloseable {
 
   private final class Recorder implements PeerEvents {
     @Override
+    public void rejected(Endpoint address, String reason) {}
+
+    @Override
+    public void accepted(Endpoint address) {}
+
+    @Override
     public void met(PeerHello peer) {
       events.add("met " + peer.node().value());
     }

@@ -48,8 +48,8 @@ class EnvironmentSettingsTest {
     Config config = config(apache(2));
 
     assertThat(config.get(Settings.NODE_ID)).isEqualTo(2);
-    assertThat(config.list(Settings.CLUSTER))
-        .containsExactly("1@kafka-1:19092", "2@kafka-2:19092", "3@kafka-3:19092");
+    assertThat(config.voters().orElseThrow().voters())
+        .hasToString("[1@kafka-1:9093, 2@kafka-2:9093, 3@kafka-3:9093]");
     assertThat(config.notices()).noneMatch(notice -> notice.contains("not known"));
   }
 
@@ -89,16 +89,7 @@ class EnvironmentSettingsTest {
 
   @Test
   void membersThatAreNamedWinOverKafkasControllers() throws Exception {
-    assertThat(config(apache(1), "--join", "other:9092").list(Settings.CLUSTER)).isEmpty();
-  }
-
-  /** Two controllers of one host tell nothing about the ports of its brokers. */
-  @Test
-  void controllersOnOneHostAreNoMembers() throws Exception {
-    Map<String, String> variables = apache(1);
-    variables.put("KAFKA_CONTROLLER_QUORUM_VOTERS", "1@localhost:9093,2@localhost:9094");
-
-    assertThat(config(variables).list(Settings.CLUSTER)).isEmpty();
+    assertThat(config(apache(1), "--join", "other:9092").voters()).isEmpty();
   }
 
   @Test

@@ -36,8 +36,8 @@ class KafkaSettingsTest {
     List<String> notices = file("server").notices();
 
     assertThat(notices)
-        .anyMatch(line -> line.contains("not opened") && line.contains("CONTROLLER://:9093"))
-        .anyMatch(line -> line.contains("controller.quorum.bootstrap.servers: name the founding"))
+        .anyMatch(line -> line.contains("offsets.topic.replication.factor"))
+        .noneMatch(line -> line.contains("controller.")) // applied
         .noneMatch(line -> line.contains("num.io.threads")); // Kafka's default
     for (String key : file("server").withoutEffect()) {
       assertThat(notices).filteredOn(line -> line.contains(key)).as(key).hasSize(1);

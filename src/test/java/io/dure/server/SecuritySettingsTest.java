@@ -87,7 +87,8 @@ class SecuritySettingsTest {
     assertThat(clients.maxSessionMs()).isEqualTo(3_600_000);
 
     assertThat(config.withoutEffect()).noneMatch(key -> key.matches(".*(sasl|ssl|reauth).*"));
-    assertThat(config.notices()).anyMatch(line -> line.contains("CONTROLLER://:9093"));
+    assertThat(config.voters().orElseThrow().listener())
+        .hasToString("Optional[CONTROLLER:SASL_SSL]");
     assertThat(config.toString() + config.listeners()).doesNotContain("secret", "between-us");
   }
 

@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.Partitions.Leadership;
 import java.nio.ByteBuffer;
@@ -52,6 +53,19 @@ public interface Cluster {
    * off from the majority of the metadata quorum.
    */
   Optional<NodeId> controller();
+
+  /**
+   * The node to which clients send requests for the controller. Every broker forwards them, so a
+   * live broker is named in place of a controller-only node.
+   */
+  default Optional<NodeId> controllerForClients() {
+    ClusterImage image = image();
+    return controller()
+        .flatMap(node ->
+            NodeRoles.isControllerOnly(image, node)
+                ? NodeRoles.replicaHosts(image).stream().filter(image::isLive).findFirst()
+                : Optional.of(node));
+  }
 
   /**
    * Live nodes from which this node receives nothing (see {@link io.dure.runtime.Node#unheard}).

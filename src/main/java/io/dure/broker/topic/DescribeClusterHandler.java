@@ -60,7 +60,7 @@ public final class DescribeClusterHandler
         new DescribeClusterResponseData()
             .setEndpointType(endpointType)
             .setClusterId(image.clusterId().map(id -> Ids.wire(id).toString()).orElse(""))
-            .setControllerId(cluster.controller().map(node -> node.value()).orElse(-1));
+            .setControllerId(cluster.controllerForClients().map(node -> node.value()).orElse(-1));
     if (request.includeClusterAuthorizedOperations()) {
       response.setClusterAuthorizedOperations(access.clusterOperations());
     }

@@ -41,7 +41,7 @@ record MetadataResponseBuilder(
         new MetadataResponseData()
             .setClusterId(image().clusterId().map(id -> Ids.wire(id).toString()).orElse(null))
             .setControllerId(
-                catalog.cluster().controller().map(node -> node.value()).orElse(NOBODY));
+                catalog.cluster().controllerForClients().map(node -> node.value()).orElse(NOBODY));
     if (withClusterOperations) {
       response.setClusterAuthorizedOperations(context.access().clusterOperations());
     }

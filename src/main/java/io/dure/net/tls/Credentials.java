@@ -6,6 +6,8 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +39,7 @@ final class Credentials {
   private final boolean forBrokers;
   private final SSLContext context;
   private final X509ExtendedTrustManager trust;
-  private final long expiresMs;
+  private final List<List<X509Certificate>> ownChains;
 
   private Credentials(
       Map<String, Object> ssl,
@@ -50,7 +52,7 @@ final class Credentials {
     this.ssl = ssl;
     this.clientAuth = clientAuth;
     this.trust = trustManager(trusted);
-    this.expiresMs = firstEnd(own);
+    this.ownChains = chains(own);
     KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
     keys.init(own, keyPassword().orElse(null));
     this.context = SSLContext.getInstance(text(SslConfigs.SSL_PROTOCOL_CONFIG));
@@ -117,18 +119,15 @@ final class Credentials {
     throw new GeneralSecurityException("this Java has no trust manager for certificates");
   }
 
-  /** Returns when the first certificate of the broker's own chain ends, in wall clock time. */
-  private static long firstEnd(KeyStore own) throws GeneralSecurityException {
-    long endMs = Long.MAX_VALUE;
+  private static List<List<X509Certificate>> chains(KeyStore own) throws GeneralSecurityException {
+    List<List<X509Certificate>> chains = new ArrayList<>();
     for (String alias : Collections.list(own.aliases())) {
       Certificate[] chain = own.getCertificateChain(alias);
-      for (Certificate each : chain == null ? new Certificate[0] : chain) {
-        if (each instanceof X509Certificate certificate) {
-          endMs = Math.min(endMs, certificate.getNotAfter().toInstant().toEpochMilli());
-        }
+      if (chain != null && chain.length > 0 && chain[0] instanceof X509Certificate) {
+        chains.add(Arrays.stream(chain).map(X509Certificate.class::cast).toList());
       }
     }
-    return endMs;
+    return List.copyOf(chains);
   }
 
   private Optional<char[]> keyPassword() {
@@ -153,7 +152,16 @@ final class Credentials {
 
   /** When the first certificate of the broker's own chain ends, in wall clock time. */
   long expiresMs() {
-    return expiresMs;
+    return ownChains.stream()
+        .flatMap(List::stream)
+        .mapToLong(certificate -> certificate.getNotAfter().toInstant().toEpochMilli())
+        .min()
+        .orElse(Long.MAX_VALUE);
+  }
+
+  /** The certificate chain of each private key, beginning with the broker's own certificate. */
+  List<List<X509Certificate>> ownChains() {
+    return ownChains;
   }
 
   /** Returns the engine for a connection that this broker accepts. */

@@ -100,6 +100,11 @@ public final class Tls {
     return credentials.expiresMs();
   }
 
+  /** The certificate chain of each private key, beginning with this broker's own certificate. */
+  public List<List<X509Certificate>> ownChains() {
+    return credentials.ownChains();
+  }
+
   /** Returns the certificates in use, for further servers of this process. */
   public SSLContext context() {
     return credentials.context();

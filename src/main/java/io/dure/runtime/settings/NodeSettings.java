@@ -36,6 +36,7 @@ import java.util.function.Consumer;
  * @param uncleanRestartWaitMs how long an election with a bare majority waits for another replica
  *     after an unclean stop; 0: not at all
  * @param journal see {@link JournalSettings}
+ * @param controllerOnly see {@link io.dure.metadata.NodeRoles}
  */
 public record NodeSettings(
     NodeId self,
@@ -56,7 +57,8 @@ public record NodeSettings(
     boolean founding,
     long scrubEveryMs,
     long uncleanRestartWaitMs,
-    JournalSettings journal) {
+    JournalSettings journal,
+    boolean controllerOnly) {
   public NodeSettings {
     voters = List.copyOf(voters);
     started = Map.copyOf(started);
@@ -102,7 +104,8 @@ public record NodeSettings(
         true,
         SCRUB_EVERY_MS,
         UNCLEAN_RESTART_WAIT_MS,
-        JournalSettings.DEFAULT);
+        JournalSettings.DEFAULT,
+        false);
   }
 
   public NodeSettings withRack(Optional<String> wanted) {
@@ -187,6 +190,7 @@ public record NodeSettings(
     private long scrubEveryMs;
     private long uncleanRestartWaitMs;
     private JournalSettings journal;
+    private boolean controllerOnly;
 
     Draft(NodeSettings of) {
       self = of.self;
@@ -208,6 +212,7 @@ public record NodeSettings(
       scrubEveryMs = of.scrubEveryMs;
       uncleanRestartWaitMs = of.uncleanRestartWaitMs;
       journal = of.journal;
+      controllerOnly = of.controllerOnly;
     }
 
     NodeSettings settings() {
@@ -230,7 +235,8 @@ public record NodeSettings(
           founding,
           scrubEveryMs,
           uncleanRestartWaitMs,
-          journal);
+          journal,
+          controllerOnly);
     }
   }
 }

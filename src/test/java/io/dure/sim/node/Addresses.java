@@ -66,7 +66,8 @@ final class Addresses {
         settings.founding(),
         settings.scrubEveryMs(),
         settings.uncleanRestartWaitMs(),
-        settings.journal());
+        settings.journal(),
+        settings.controllerOnly());
   }
 
   Endpoint addressOf(NodeId node) {

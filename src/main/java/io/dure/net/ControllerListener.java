@@ -1,0 +1,108 @@
+package io.dure.net;
+
+import io.dure.base.Clock;
+import io.dure.base.Endpoint;
+import io.dure.base.NodeId;
+import io.dure.wire.JoinRequest;
+import io.dure.wire.PeerHello;
+import io.dure.wire.Request;
+import io.dure.wire.RequestSink;
+import io.dure.wire.Responder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
+
+/**
+ * The listener at a voter's address in {@code controller.quorum.voters}. It rejects every hello
+ * with the address of the inter-broker listener, and serves no Kafka API. It therefore gives no
+ * access to the cluster, even if it is less secure than the inter-broker listener. Its connections
+ * have their own small limits.
+ */
+public final class ControllerListener {
+  private static final int MAX_FRAME_BYTES = 64 << 10;
+  private static final long REQUEST_BYTES = 1 << 20;
+  private static final long IDLE_MS = 10_000;
+  private static final int MAX_CONNECTIONS = 64;
+
+  private final Listener listener;
+
+  private ControllerListener(Listener listener) {
+    this.listener = listener;
+  }
+
+  /**
+   * Binds the address.
+   *
+   * @param self this node's hello; only its id, process and inter-broker address are disclosed
+   */
+  public static ControllerListener bind(
+      Endpoint address,
+      List<SocketLoop> loops,
+      Clock clock,
+      BrokerSecurity security,
+      PeerHello self)
+      throws IOException {
+    var disclosed =
+        new PeerHello(
+            self.node(), self.process(), Optional.empty(), self.endpoint(), List.of(), List.of());
+    var settings = new NetSettings(MAX_FRAME_BYTES, REQUEST_BYTES, IDLE_MS, MAX_CONNECTIONS, 0);
+    var inbound = new InboundConnections(settings, clock, security, new Redirect(disclosed));
+    inbound.open(new NoApis());
+    return new ControllerListener(Listener.bind(address, loops, inbound, security.listener()));
+  }
+
+  /** Begins to accept connections. The event loops must be running. */
+  public void start() {
+    listener.start();
+  }
+
+  /** The bound port. */
+  public int port() {
+    return listener.port();
+  }
+
+  private record Redirect(PeerHello self) implements InboundConnections.PeerStreams {
+    private String reason() {
+      return "this is the controller listener of node %d; its inter-broker listener is at %s"
+          .formatted(self.node().value(), self.endpoint());
+    }
+
+    @Override
+    public PeerHello.Answer onHello(PeerHello hello, Connection connection) {
+      return new PeerHello.Answer.Refusal(reason(), self);
+    }
+
+    @Override
+    public PeerHello.Answer.Refusal onOtherVersion(short version) {
+      return new PeerHello.Answer.Refusal(PeerHello.otherVersion(version), self);
+    }
+
+    @Override
+    public JoinRequest.Answer onJoin(String token) {
+      return new JoinRequest.Answer.Refused(reason());
+    }
+
+    @Override
+    public boolean onFrame(NodeId from, Connection connection, ByteBuffer frame) {
+      return false;
+    }
+
+    @Override
+    public void onClosed(NodeId from, Connection connection) {}
+  }
+
+  private static final class NoApis implements RequestSink {
+    @Override
+    public void dispatch(Request request, Responder responder) {
+      throw new IllegalStateException("the controller listener serves no API");
+    }
+
+    @Override
+    public Set<ApiKeys> served() {
+      return Set.of();
+    }
+  }
+}
