@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -100,7 +101,7 @@ final class DureCommand {
   /** Describes a failure for people, and says what to do if that is known. */
   static String reason(Throwable failure) {
     Throwable cause = failure;
-    while (cause instanceof ExecutionException && cause.getCause() != null) {
+    while (isWrapper(cause) && cause.getCause() != null) {
       cause = cause.getCause();
     }
     String message =
@@ -125,5 +126,12 @@ final class DureCommand {
           + advice.get();
     }
     return message + " (" + cause.getClass().getSimpleName() + ")";
+  }
+
+  /** Kafka's clients report every failure of their constructors as a plain KafkaException. */
+  private static boolean isWrapper(Throwable failure) {
+    return failure instanceof ExecutionException
+        || (failure.getClass() == KafkaException.class
+            && String.valueOf(failure.getMessage()).matches("Failed to (create new|construct) .*"));
   }
 }

@@ -71,7 +71,8 @@ public final class ClientSettings {
   /** The parser's own message is not shown: it can quote a part of the password. */
   private static void checkJaas(String jaas) throws SettingsException {
     String outsideQuotes = jaas.replaceAll("\"(?:[^\"\\\\]|\\\\.)*+\"", "");
-    for (char each : outsideQuotes.toCharArray()) {
+    for (int i = 0; i < outsideQuotes.length(); i++) {
+      char each = outsideQuotes.charAt(i);
       if (each > 0x7f && !Character.isLetterOrDigit(each)) {
         throw new SettingsException(
             "%s contains the character U+%04X outside a quoted value; use plain spaces and quotation marks"

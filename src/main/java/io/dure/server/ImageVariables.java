@@ -116,8 +116,8 @@ final class ImageVariables {
   private String withCommas(String topics) {
     String separators = variables.getOrDefault(SEPARATOR, "").replace("$'\\n'", "\n");
     String list = topics;
-    for (char separator : separators.toCharArray()) {
-      list = list.replace(separator, ',');
+    for (int i = 0; i < separators.length(); i++) {
+      list = list.replace(separators.charAt(i), ',');
     }
     return list;
   }
