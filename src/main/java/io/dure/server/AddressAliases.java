@@ -40,7 +40,7 @@ final class AddressAliases {
   }
 
   private static Endpoint main(Map<String, String> settings) throws ConfigException {
-    return new KafkaListeners(settings).all().getFirst().address();
+    return new KafkaListeners(VoterSettings.prepare(settings)).all().getFirst().address();
   }
 
   private static Optional<String> take(Map<String, String> settings, String key) {

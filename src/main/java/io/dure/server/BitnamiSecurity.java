@@ -50,7 +50,7 @@ final class BitnamiSecurity {
     if (!hasFiles && image.names().stream().noneMatch(BitnamiSecurity::reads)) {
       return;
     }
-    var listeners = new KafkaListeners(settings);
+    var listeners = new KafkaListeners(VoterSettings.prepare(settings));
     List<Listener> all = new ArrayList<>(listeners.all());
     all.addAll(listeners.leftOut());
     List<Listener> sasl = all.stream().filter(each -> each.protocol().hasLogins()).toList();

@@ -85,11 +85,12 @@ final class ImageVariables {
   Map<String, String> settings() throws ConfigException {
     rejectUnsupported();
     var settings = new HashMap<String, String>();
-    CLUSTER_IDS.forEach(name -> get(name).ifPresent(id -> settings.put("cluster.id", id)));
+    CLUSTER_IDS.forEach(
+        name -> get(name).ifPresent(id -> settings.put(VoterSettings.CLUSTER_ID, id)));
     get(TOPICS).ifPresent(topics -> settings.put(InitialTopics.SETTING.key(), withCommas(topics)));
     get(INITIAL_CONTROLLERS)
         .map(list -> list.replaceAll("(:\\d+):[\\w-]{22}(?=\\s*(,|$))", "$1"))
-        .ifPresent(voters -> settings.put("controller.quorum.voters", voters));
+        .ifPresent(voters -> settings.put(VoterSettings.VOTERS, voters));
     for (String name : JVM_OPTIONS) {
       Matcher option = JAAS_OPTION.matcher(get(name).orElse(""));
       while (option.find()) {

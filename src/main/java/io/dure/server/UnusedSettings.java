@@ -49,7 +49,6 @@ final class UnusedSettings {
               "broker.id",
               "the node keeps the id that node.id or its existing data directory specifies; remove"
                   + " broker.id, or start with an empty data directory to apply it"),
-          Map.entry("cluster.id", "a cluster generates its own id when it is founded"),
           Map.entry("log.dir", "log.dirs takes precedence"),
           Map.entry("host.name", "listeners takes precedence"),
           Map.entry("port", "listeners takes precedence"),

@@ -65,8 +65,8 @@ final class ZooKeeperSettings {
                 Settings.CLUSTER.key(),
                 Settings.JOIN.key(),
                 SecureSettings.JOIN_TOKEN.key(),
-                "controller.quorum.voters",
-                "controller.quorum.bootstrap.servers")
+                VoterSettings.VOTERS,
+                VoterSettings.BOOTSTRAP_SERVERS)
             .stream()
             .anyMatch(key -> !settings.getOrDefault(key, "").isEmpty());
     if (settings.getOrDefault("zookeeper.connect", "").isEmpty() || namesMembers) {

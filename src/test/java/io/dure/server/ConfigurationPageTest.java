@@ -34,6 +34,7 @@ class ConfigurationPageTest {
       | `advertised.host.name`, `advertised.port` | the advertised address, if `advertised.listeners` is not set |
       | `advertised.listeners` | an empty host is the machine's name; `0.0.0.0` is rejected |
       | no `listeners` | 127.0.0.1:9092, where Kafka listens on all interfaces; a warning if the advertised address does not lead there |
+      | `controller.quorum.voters`, `process.roles` | the voters found one cluster, and the other nodes join it; `cluster` and `join` take precedence |
       | `zookeeper.connect` | a single broker starts. With a replication factor above 1 and neither `cluster` nor `join`, it is rejected |
       | `config.providers` | Kafka's providers for variables, files and directories, with their parameters. A reference without a value is rejected |
       | `java.security.auth.login.config`, also as a system property | a JAAS file, whose section `LISTENER.KafkaServer` or `KafkaServer` has the users of mechanisms without `sasl.jaas.config` |
