@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * TCP relays before the brokers, on the addresses that these tell to clients and to each other.
@@ -27,7 +28,7 @@ final class BrokerLinks implements AutoCloseable {
   private static final int CLIENT = 0;
 
   /** The link between two brokers, whoever opened the connection. */
-  private record Link(int low, int high) {
+  record Link(int low, int high) {
     static Link of(int one, int other) {
       return new Link(Math.min(one, other), Math.max(one, other));
     }
@@ -44,6 +45,7 @@ final class BrokerLinks implements AutoCloseable {
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
   private final RequestFaults faults = new RequestFaults();
+  private final AtomicInteger changes = new AtomicInteger();
 
   /**
    * @param ports where brokers 1 to n listen
@@ -75,10 +77,21 @@ final class BrokerLinks implements AutoCloseable {
   void cut(int one, int other) {
     Link link = Link.of(one, other);
     cut.add(link);
+    changes.incrementAndGet();
     connections.stream().filter(each -> each.link().equals(link)).forEach(Connection::close);
   }
 
+  Set<Link> cutLinks() {
+    return Set.copyOf(cut);
+  }
+
+  /** Returns how often a link was cut or repaired. */
+  int changes() {
+    return changes.get();
+  }
+
   void mend() {
+    changes.addAndGet(cut.size());
     cut.clear();
     faults.clear();
   }

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.network.ClientInformation;
@@ -67,7 +68,7 @@ final class ClientRelay {
       DataInputStream in, DataOutputStream out, byte[] buffer, int length, int apiKey)
       throws IOException {
     for (RequestFaults.Fault fault : faults.next(apiKey)) {
-      if (fault.lost() || !sleep(fault.delay().toMillis())) {
+      if (fault.lost() || !await(fault.delay())) {
         return false;
       }
       if (fault.refusal().isPresent()) {
@@ -81,9 +82,9 @@ final class ClientRelay {
     return true;
   }
 
-  private static boolean sleep(long ms) {
+  private boolean await(Duration delay) {
     try {
-      Thread.sleep(ms);
+      faults.await(delay);
       return true;
     } catch (InterruptedException e) {
       return false;

@@ -1,6 +1,7 @@
 package io.dure.test;
 
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -24,9 +25,16 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  *
  * <p>Classes that want the same cluster share it. Its address is in the system properties by which
  * Spring Boot, Quarkus and Kafka's own tests find theirs.
+ *
+ * <p>After each test, brokers, links, request faults and the clock are restored to what they were
+ * before it. Faults from a {@code @BeforeAll} method last until the end of the class.
  */
 public final class DureExtension
-    implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback, AfterAllCallback {
+    implements BeforeAllCallback,
+        BeforeEachCallback,
+        AfterEachCallback,
+        AfterTestExecutionCallback,
+        AfterAllCallback {
   private static final String[] ADDRESS_PROPERTIES = {
     "spring.kafka.bootstrap-servers",
     "spring.embedded.kafka.brokers",
@@ -34,12 +42,21 @@ public final class DureExtension
     "bootstrap.servers"
   };
 
+  private static final String STARTED = "started";
+
   private final TestCluster.Builder wanted;
   private TestCluster cluster;
   private String test = "";
+  private boolean keepsFaults;
 
   public DureExtension(TestCluster.Builder wanted) {
     this.wanted = wanted;
+  }
+
+  /** Restores the cluster only after the class, for ordered tests that continue each other. */
+  public DureExtension keepFaultsBetweenTests() {
+    keepsFaults = true;
+    return this;
   }
 
   public TestCluster cluster() {
@@ -62,7 +79,13 @@ public final class DureExtension
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    cluster = wanted.shared();
+    ExtensionContext.Store store = context.getStore(ExtensionContext.Namespace.create(this));
+    // A nested class keeps the cluster of the class around it, even if its clock is ahead.
+    if (store.get(STARTED) == null) {
+      cluster = wanted.shared();
+      store.put(STARTED, true);
+    }
+    cluster.faultScopes().beginClass(context);
     tellAddress(cluster);
   }
 
@@ -76,6 +99,16 @@ public final class DureExtension
   @Override
   public void beforeEach(ExtensionContext context) {
     test = Integer.toHexString(context.getUniqueId().hashCode());
+    if (cluster != null && !keepsFaults) {
+      cluster.faultScopes().beginTest(context);
+    }
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    if (cluster != null) {
+      cluster.faultScopes().endTest(context);
+    }
   }
 
   @Override
@@ -85,9 +118,10 @@ public final class DureExtension
     }
   }
 
-  /** The next class may need the brokers that a test of this one has killed or frozen. */
   @Override
   public void afterAll(ExtensionContext context) {
-    cluster.mendBrokers();
+    if (cluster != null) {
+      cluster.faultScopes().endClass(context);
+    }
   }
 }

@@ -2,15 +2,22 @@ package io.dure.test;
 
 import java.util.Arrays;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /** Does what {@link EmbeddedKafka} says. */
 final class EmbeddedKafkaExtension
-    implements BeforeAllCallback, AfterTestExecutionCallback, AfterAllCallback, ParameterResolver {
+    implements BeforeAllCallback,
+        BeforeEachCallback,
+        AfterEachCallback,
+        AfterTestExecutionCallback,
+        AfterAllCallback,
+        ParameterResolver {
   private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(EmbeddedKafkaExtension.class);
 
@@ -21,12 +28,17 @@ final class EmbeddedKafkaExtension
   public void beforeAll(ExtensionContext context) {
     Class<?> test = context.getRequiredTestClass();
     if (test.getDeclaredAnnotation(EmbeddedKafka.class) == null && find(context) != null) {
-      return; // a nested class of one that has started them
+      // A nested class of one that has started the brokers.
+      find(context).faultScopes().beginClass(context);
+      return;
     }
     EmbeddedKafka wanted = annotation(test);
     TestCluster.Builder brokers = EmbeddedKafkaSettings.brokers(wanted);
     TestCluster cluster = hasOwnContext(test) ? brokers.start() : brokers.shared();
     context.getStore(STORE).put(TestCluster.class, cluster);
+    if (!hasOwnContext(test)) {
+      cluster.faultScopes().beginClass(context);
+    }
     DureExtension.tellAddress(cluster);
     if (!wanted.bootstrapServersProperty().isEmpty()) {
       System.setProperty(wanted.bootstrapServersProperty(), cluster.bootstrapServers());
@@ -54,6 +66,16 @@ final class EmbeddedKafkaExtension
   }
 
   @Override
+  public void beforeEach(ExtensionContext context) {
+    find(context).faultScopes().beginTest(context);
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    find(context).faultScopes().endTest(context);
+  }
+
+  @Override
   public void afterTestExecution(ExtensionContext context) {
     if (context.getExecutionException().isPresent()) {
       System.err.println(find(context).logs());
@@ -62,9 +84,11 @@ final class EmbeddedKafkaExtension
 
   @Override
   public void afterAll(ExtensionContext context) {
+    if (find(context) != null) {
+      find(context).faultScopes().endClass(context);
+    }
     TestCluster own = context.getStore(STORE).remove(TestCluster.class, TestCluster.class);
     if (own != null) {
-      own.mendBrokers();
       own.close();
     }
   }

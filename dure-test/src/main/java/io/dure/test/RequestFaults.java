@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -27,13 +30,16 @@ final class RequestFaults {
     }
   }
 
-  private record Planned(int apiKey, Fault fault, AtomicInteger left) {
+  /** A fault, and for how many more requests it applies. */
+  record Planned(int apiKey, Fault fault, AtomicInteger left) {
     boolean takes(int key) {
       return key == apiKey && left.getAndUpdate(n -> Math.max(0, n - 1)) > 0;
     }
   }
 
   private final List<Planned> planned = new CopyOnWriteArrayList<>();
+  private final AtomicReference<CountDownLatch> restored =
+      new AtomicReference<>(new CountDownLatch(1));
 
   void add(ApiKeys api, Fault fault, int times) {
     planned.add(new Planned(api.id, fault, new AtomicInteger(times)));
@@ -41,6 +47,22 @@ final class RequestFaults {
 
   void clear() {
     planned.clear();
+  }
+
+  List<Planned> planned() {
+    return List.copyOf(planned);
+  }
+
+  /** Returns to an earlier plan, without the faults used since. Delayed requests pass at once. */
+  void restore(List<Planned> earlier) {
+    planned.clear();
+    planned.addAll(earlier);
+    restored.getAndSet(new CountDownLatch(1)).countDown();
+  }
+
+  /** Blocks for the delay, or until {@link #restore} is called. */
+  void await(Duration delay) throws InterruptedException {
+    restored.get().await(delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The faults that the next request of this API has, oldest first. */

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** One broker of a {@link TestCluster}, a process of its own. What goes wrong with it is real. */
 public final class TestBroker {
@@ -30,7 +31,9 @@ public final class TestBroker {
   private final List<String> command;
   private final Path log;
   private final Path clock;
-  private Process process;
+  private final AtomicInteger changes = new AtomicInteger();
+  private volatile boolean frozen;
+  private volatile Process process;
   private CompletableFuture<String> ready;
 
   /**
@@ -45,7 +48,10 @@ public final class TestBroker {
     launch();
   }
 
-  private void launch() {
+  /** Starts the process without waiting for it. */
+  void launch() {
+    changes.incrementAndGet();
+    frozen = false;
     var builder =
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -108,6 +114,15 @@ public final class TestBroker {
     return process.isAlive();
   }
 
+  boolean isFrozen() {
+    return frozen && isAlive();
+  }
+
+  /** Returns how often the process was started, frozen or thawed. */
+  int changes() {
+    return changes.get();
+  }
+
   /** The end of what the broker has logged. */
   public String log() {
     try {
@@ -126,7 +141,17 @@ public final class TestBroker {
 
   /** As a service manager stops it: it hands over what it leads first. */
   public void stop() {
+    requestStop();
+    awaitStop();
+  }
+
+  /** Sends SIGTERM without waiting. */
+  void requestStop() {
     process.toHandle().destroy();
+  }
+
+  /** Waits for the end of the process, and kills it if that takes too long. */
+  void awaitStop() {
     if (!awaitEnd(STOPPED_WITHIN_S)) {
       kill();
     }
@@ -156,11 +181,17 @@ public final class TestBroker {
    */
   public void freeze() {
     signal("STOP");
+    frozen = true;
+    changes.incrementAndGet();
   }
 
   /** A frozen broker goes on, and does not know that time has passed. */
   public void thaw() {
     signal("CONT");
+    if (frozen) {
+      frozen = false;
+      changes.incrementAndGet();
+    }
   }
 
   private void signal(String name) {

@@ -127,12 +127,17 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * As {@link #start}, but all who ask for the same get the same cluster, which ends with this
-     * JVM. Starting is the most expensive part of a short test.
+     * JVM. Starting is the most expensive part of a short test. A cluster whose clock is ahead is
+     * not shared, as it would delete new records at once, unless its ports are fixed.
      */
     public TestCluster shared() {
-      return SHARED.computeIfAbsent(
+      boolean canStartAnother = ports.stream().allMatch(port -> port == 0);
+      return SHARED.compute(
           plan(),
-          plan -> {
+          (plan, running) -> {
+            if (running != null && (running.timePassed().isZero() || !canStartAnother)) {
+              return running;
+            }
             var cluster = new TestCluster(plan);
             cluster.shared = true;
             return cluster;
@@ -146,6 +151,7 @@ public final class TestCluster implements AutoCloseable {
   private final List<TestBroker> brokers = new ArrayList<>();
   private final List<AutoCloseable> clients = new ArrayList<>();
   private final Optional<BrokerLinks> links;
+  private final FaultScopes faultScopes = new FaultScopes(this);
   private boolean shared;
 
   public static Builder of(int brokers) {
@@ -286,14 +292,8 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  /** All brokers serve again, whatever a test has done to them. */
-  void mendBrokers() {
-    for (TestBroker broker : brokers) {
-      broker.thaw();
-      if (!broker.isAlive()) {
-        broker.restart();
-      }
-    }
+  FaultScopes faultScopes() {
+    return faultScopes;
   }
 
   /** The ends of all brokers' logs, for the message of a failed test. */
@@ -314,11 +314,24 @@ public final class TestCluster implements AutoCloseable {
     if (time.isNegative()) {
       throw new IllegalArgumentException("time does not go back");
     }
-    ahead = ahead.plus(time);
+    setTimePassed(ahead.plus(time));
+  }
+
+  synchronized Duration timePassed() {
+    return ahead;
+  }
+
+  /** The time may go back only while no broker runs. */
+  synchronized void setTimePassed(Duration time) {
+    ahead = time;
     setClock(ahead);
   }
 
   // ---- a network that fails ----
+
+  Optional<BrokerLinks> breakableNetwork() {
+    return links;
+  }
 
   private BrokerLinks links() {
     return links.orElseThrow(

@@ -2,12 +2,14 @@ package io.dure.test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** Attributes as tests of Spring projects have them. */
@@ -41,6 +43,12 @@ class EmbeddedKafkaTest {
       assertEquals("false", settings.get("auto.create.topics.enable"));
       assertEquals("1234567", settings.get("message.max.bytes"));
     }
+  }
+
+  @RepeatedTest(2)
+  void killedBrokerIsRestartedAfterTheTest(TestCluster kafka) {
+    assertTrue(kafka.broker(1).isAlive());
+    kafka.broker(1).kill();
   }
 
   @Nested
