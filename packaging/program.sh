@@ -49,8 +49,7 @@ make_program() {
   find "$to" -exec touch -h -d "$OF_TIME" {} +
   if [[ "${DURE_AOT:-on}" != off ]]; then
     say 'the start-up caches'
-    (JDK="$to/runtime" && train_start_caches "$to/app")
-    [[ -s "$to/app/broker.aot" && -s "$to/app/command.aot" ]] || die 'the start-up caches could not be made'
+    (JDK="$to/runtime" && train_start_caches "$to/app") || warn_of_missing_caches
   fi
   say 'the manual page'
   "$to/bin/dure" completion > "$to/share/dure.bash"

@@ -143,8 +143,10 @@ build_app() {
     mv -f "$ROOT/target/app/.dure.jar.new" "$ROOT/target/app/dure.jar"
     printf '%s\n' "$JDK" > "$ROOT/target/app/jdk"
     printf '\nTRAINING\n' >> "$ROOT/target/build.log"
-    [[ "${DURE_AOT:-on}" == off ]] || train_start_caches "$ROOT/target/app" || true
+    trained=true
+    [[ "${DURE_AOT:-on}" == off ]] || train_start_caches "$ROOT/target/app" || trained=false
     stop_telling "$teller"
+    $trained || warn_of_missing_caches
     printf 'built in %d s\n' "$((SECONDS - started))" >&2
   ) 9> "$ROOT/target/.build.lock"
 }
@@ -185,11 +187,17 @@ add_library() {
   mv "$new" "$ROOT/target/app/lib/${1##*/}"
 }
 
+readonly TRAINING_LOGS="$ROOT/target/training-logs"
+# A JVM that records a training run starts slowly, above all on a busy machine.
+readonly TRAINING_READY_S=60
+
 # Lets a broker and a command run once and keeps what the JVM learned (JEP 483, 514): later starts take a third of the time.
 # A second broker gives the first one a follower and a leader to talk to. Without the caches everything works, only slower, so
-# nothing here may fail the build. DURE_AOT=off leaves it out. train_start_caches FOLDER, which holds dure.jar
+# callers only warn if this fails; the logs are then in TRAINING_LOGS. DURE_AOT=off leaves it out.
+# train_start_caches FOLDER, which holds dure.jar
 train_start_caches() {
-  local app="$1" work address pid other
+  local app="$1" work address pid other cache status=0
+  rm -rf "$TRAINING_LOGS"
   work="$(mktemp -d)" || return 1
   "$JDK/bin/java" "${BROKER_FLAGS[@]}" -XX:AOTCacheOutput="$work/broker.aot" -cp "$app/dure.jar" "$BROKER_MAIN" \
     --listen 127.0.0.1:0 --data "$work/data" --console 127.0.0.1:0 > "$work/out" 2> "$work/broker.log" < /dev/null &
@@ -203,19 +211,31 @@ train_start_caches() {
       exercise -b "$address" > "$work/command.log" 2>&1 < /dev/null || true
     kill -KILL "$other" 2> /dev/null || true
     wait "$other" 2> /dev/null || true
+    kill -TERM "$pid" 2> /dev/null || true
+  else
+    printf 'The training broker ended, or was not ready within %d s.\n' "$TRAINING_READY_S" > "$work/training.log"
+    kill -KILL "$pid" 2> /dev/null || true
   fi
-  kill -TERM "$pid" 2> /dev/null || true
   wait "$pid" 2> /dev/null || true
   for cache in broker command; do
-    [[ -s "$work/$cache.aot" ]] && mv "$work/$cache.aot" "$app/$cache.aot"
+    [[ -s "$work/$cache.aot" ]] && mv "$work/$cache.aot" "$app/$cache.aot" || status=1
   done
+  if ((status != 0)); then
+    mkdir -p "$TRAINING_LOGS" && cp "$work"/*.log "$work"/*out "$TRAINING_LOGS"
+  fi
   rm -rf "$work"
+  return "$status"
 }
 
-# Tells the address at which a broker says that it serves; fails when it ends, or does not say so for ten seconds.
+warn_of_missing_caches() {
+  printf 'warning: the start-up caches could not be made; Dure works without them, but starts more slowly.\n' >&2
+  printf 'The logs are in %s. DURE_AOT=off skips this step.\n' "$TRAINING_LOGS" >&2
+}
+
+# Tells the address at which a broker says that it serves; fails when it ends, or does not say so in time.
 await_ready() {
   local address
-  for _ in $(seq 100); do
+  for _ in $(seq $((TRAINING_READY_S * 10))); do
     address="$(sed -n 's/^ready .*listen=\([^ ]*\).*/\1/p' "$2")"
     if [[ -n "$address" ]]; then
       printf '%s' "$address"
