@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.ShellWord;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
 import io.dure.security.PermissionType;
@@ -151,7 +152,7 @@ final class AclChangeCommand {
               ("there is no such rule%s%n" + DURE + " acl list --user %s shows which there are.")
                   .formatted(
                       unknown.isEmpty() ? "" : ": " + AclWords.sentence(unknown.getFirst()),
-                      AclWords.typed(arguments.user)));
+                      ShellWord.quote(arguments.user)));
         }
         return 0;
       }

@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.ShellWord;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
 import io.dure.security.ResourcePattern;
@@ -71,7 +72,11 @@ final class AclCheckCommand implements Callable<Integer> {
       if (decision instanceof Decision.ByDefault && !decision.allowed()) {
         lines.add(
             ("To allow it: " + DURE + " acl add %s %s %s %s")
-                .formatted(AclWords.typed(user), operation, type, AclWords.typed(name))
+                .formatted(
+                    ShellWord.quote(user),
+                    operation,
+                    type,
+                    name.isEmpty() ? "" : ShellWord.quote(name))
                 .strip());
       }
       if (!decision.allowed() && settings.superUsers().isEmpty()) {

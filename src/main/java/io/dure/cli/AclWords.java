@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import io.dure.base.PrintableText;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -115,23 +116,21 @@ final class AclWords {
     };
   }
 
-  /** Returns a rule as a sentence: {@code billing may read topic orders}. */
+  /** Returns a rule as a sentence on one line: {@code billing may read topic orders}. */
   static String sentence(Acl rule) {
     String deed = word(rule.operation());
-    return user(rule.principal())
-        + switch (rule.permission()) {
-          case ALLOW ->
-              " may " + (rule.operation() == AclOperation.ALL ? "do everything with" : deed);
-          case DENY ->
-              rule.operation() == AclOperation.ALL ? " may do nothing with" : " may not " + deed;
-        }
-        + " "
-        + resource(rule.resource())
-        + (rule.host().equals(Acl.ANY_HOST) ? "" : " from " + rule.host());
-  }
-
-  /** Returns a name as it is typed in a command: in quotes if a shell would change it. */
-  static String typed(String name) {
-    return name.matches("[\\w.,:/@%+=-]*") ? name : "'" + name.replace("'", "'\\''") + "'";
+    return PrintableText.escape(
+        user(rule.principal())
+            + switch (rule.permission()) {
+              case ALLOW ->
+                  " may " + (rule.operation() == AclOperation.ALL ? "do everything with" : deed);
+              case DENY ->
+                  rule.operation() == AclOperation.ALL
+                      ? " may do nothing with"
+                      : " may not " + deed;
+            }
+            + " "
+            + resource(rule.resource())
+            + (rule.host().equals(Acl.ANY_HOST) ? "" : " from " + rule.host()));
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import io.dure.base.ShellWord;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -136,9 +137,7 @@ public final class BrokerProcess {
 
   /** Returns the command line of the broker, quoted for a shell in any folder. */
   public String command() {
-    return command.stream()
-        .map(word -> word.matches("[\\w./:,=@-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
-        .collect(Collectors.joining(" "));
+    return command.stream().map(ShellWord::quote).collect(Collectors.joining(" "));
   }
 
   public int node() {

@@ -111,7 +111,7 @@ final class CaCommand {
       output.table(List.of("NODE", "CERTIFICATE BY", "TRUSTS ALSO"), rows);
       if (!advice.isEmpty()) {
         output.blank();
-        output.line(advice);
+        output.lines(advice);
       }
       return 0;
     }

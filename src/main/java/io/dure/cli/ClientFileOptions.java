@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.ShellWord;
 import io.dure.pki.ClientLogin;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,14 +51,16 @@ final class ClientFileOptions {
     }
     Path properties = files.properties();
     Path environment = files.environment();
+    String file = ShellWord.quote(properties.toString());
     lines.add("client files, which only you can read: " + properties + ", " + environment);
-    lines.add(("  " + DURE + " %s --command-config %s").formatted(example, properties));
+    lines.add(("  " + DURE + " %s --command-config %s").formatted(example, file));
     lines.add(
         "  kafka-topics.sh --list --bootstrap-server %s --command-config %s"
-            .formatted(login.bootstrap(), properties));
+            .formatted(ShellWord.quote(login.bootstrap()), file));
     lines.add(
         "  set -a; . %s; set +a    # for programs that read KAFKA_BOOTSTRAP_SERVERS, KAFKA_SASL_USERNAME, …"
-            .formatted(environment.getParent() == null ? "./" + environment : environment));
+            .formatted(
+                ShellWord.quote((environment.getParent() == null ? "./" : "") + environment)));
     if (login.isTls() && login.trusted().isEmpty()) {
       lines.add(
           "If the brokers' certificates are not from a public authority, add it:"

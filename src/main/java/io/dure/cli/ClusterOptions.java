@@ -166,7 +166,7 @@ public final class ClusterOptions {
 
   /** Prints the result as JSON or as text. */
   void say(Object json, String text) {
-    TerminalOutput.standard().line(json() ? Json.write(json) : text);
+    TerminalOutput.standard().lines(json() ? Json.write(json) : text);
   }
 
   Admin admin() {

@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -24,7 +25,8 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    TerminalOutput.standard().line(script(spec.root().commandLine()));
+    TerminalOutput.standard()
+        .line(script(spec.root().commandLine()).getBytes(StandardCharsets.UTF_8));
     return 0;
   }
 

@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import io.dure.base.PrintableText;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -37,16 +38,7 @@ public final class Json {
       switch (c) {
         case '"' -> out.append("\\\"");
         case '\\' -> out.append("\\\\");
-        case '\n' -> out.append("\\n");
-        case '\r' -> out.append("\\r");
-        case '\t' -> out.append("\\t");
-        default -> {
-          if (c < 0x20) {
-            out.append(String.format("\\u%04x", (int) c));
-          } else {
-            out.append(c);
-          }
-        }
+        default -> PrintableText.append(out, c);
       }
     }
     return out.append('"').toString();

@@ -150,7 +150,7 @@ final class UpCommand implements Callable<Integer> {
         if (processes.isEnding()) {
           return true;
         }
-        terminalOutput.line(
+        terminalOutput.lines(
             terminalOutput.ink(
                     Ink.BAD,
                     "broker " + broker.node() + " ended with status " + broker.exitStatus())

@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.ShellWord;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import io.dure.security.Acl;
@@ -125,7 +126,7 @@ final class UserCommand {
               "has no rights; "
                   + DURE
                   + " acl add "
-                  + AclWords.typed(name)
+                  + ShellWord.quote(name)
                   + " --read TOPIC gives one");
         } else {
           all.print(output);

@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.ShellWord;
 import io.dure.pki.ClientLogin;
 import io.dure.security.Acl;
 import io.dure.security.PermissionType;
@@ -68,7 +69,7 @@ final class UserCreateCommand implements Callable<Integer> {
                     + " acl add %1$s --read TOPIC gives it more rights; "
                     + DURE
                     + " user password %1$s sets a new password.")
-                .formatted(AclWords.typed(name)));
+                .formatted(ShellWord.quote(name)));
       }
       Optional<AclView> rules =
           asked.isEmpty() ? AclView.find(admin) : Optional.of(AclView.all(admin));
@@ -96,7 +97,7 @@ final class UserCreateCommand implements Callable<Integer> {
             "It has no rights of its own yet; "
                 + DURE
                 + " acl add "
-                + AclWords.typed(name)
+                + ShellWord.quote(name)
                 + " --read TOPIC gives one.");
       } else {
         lines.addAll(AclChangeCommand.surprises(admin, before, added));
@@ -143,6 +144,6 @@ final class UserCreateCommand implements Callable<Integer> {
   }
 
   private static String sample(List<String> names) {
-    return names.getFirst().endsWith("*") ? "NAME" : names.getFirst();
+    return names.getFirst().endsWith("*") ? "NAME" : ShellWord.quote(names.getFirst());
   }
 }

@@ -71,10 +71,10 @@ public final class DemoCommand implements Callable<Integer> {
     } catch (ExecutionException | RuntimeException | java.io.IOException e) {
       Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
       String what = cause instanceof CommandException ? cause.getMessage() : cause.toString();
-      terminalOutput.line(terminalOutput.ink(Ink.BAD, "the story broke off: ") + what);
+      terminalOutput.lines(terminalOutput.ink(Ink.BAD, "the story broke off: ") + what);
       return false;
     } catch (Exception e) {
-      terminalOutput.line(terminalOutput.ink(Ink.BAD, "the story broke off: ") + e);
+      terminalOutput.lines(terminalOutput.ink(Ink.BAD, "the story broke off: ") + e);
       return false;
     }
   }
