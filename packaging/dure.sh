@@ -25,6 +25,10 @@ case "${1:-}" in
   *)
     main=@COMMAND_MAIN@ flags='@COMMAND_FLAGS@' cache=command
     [ ! -t 1 ] || [ -n "${NO_COLOR:-}" ] || colour=-Ddure.colour=true
+    flags="$flags -Ddure.terminals="
+    for descriptor in 0 1 2; do
+      [ ! -t "$descriptor" ] || flags="$flags$descriptor"
+    done
     ;;
 esac
 export DURE_LAUNCHER="$home/bin/dure"

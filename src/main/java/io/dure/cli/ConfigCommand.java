@@ -5,6 +5,7 @@ import static io.dure.cli.StatusCommand.object;
 
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import io.dure.security.AclOperation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -121,7 +122,7 @@ final class ConfigCommand {
       name = "describe",
       mixinStandardHelpOptions = true,
       description = "Show what is in force for something, and where that is from.")
-  static final class Describe implements Callable<Integer> {
+  static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(index = "0", paramLabel = "KIND", description = KINDS)
@@ -132,6 +133,11 @@ final class ConfigCommand {
 
     @Option(names = "--set-only", description = "Leave out what is at its default.")
     boolean setOnly;
+
+    @Override
+    public RequiredAccess requiredAccess() {
+      return ConfigTarget.of(kind, name).access(cluster, AclOperation.DESCRIBE_CONFIGS);
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -164,7 +170,7 @@ final class ConfigCommand {
   }
 
   /** Changes settings of one target: all that are named or, if one is refused, none. */
-  abstract static sealed class OfOne implements Callable<Integer> {
+  abstract static sealed class OfOne implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(index = "0", paramLabel = "KIND", description = KINDS)
@@ -179,6 +185,11 @@ final class ConfigCommand {
     abstract List<String> asked();
 
     abstract AlterConfigOp change(String asked);
+
+    @Override
+    public RequiredAccess requiredAccess() {
+      return ConfigTarget.of(kind, name).access(cluster, AclOperation.ALTER_CONFIGS);
+    }
 
     @Override
     public Integer call() throws Exception {

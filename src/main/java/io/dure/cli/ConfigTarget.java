@@ -2,6 +2,8 @@ package io.dure.cli;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,6 +57,16 @@ record ConfigTarget(Kind kind, String name) {
       throw new CommandException("a broker is named by its number, or all; not " + name);
     }
     return new ConfigTarget(kind, kind == Kind.BROKER && name.equals(ALL_BROKERS) ? "" : name);
+  }
+
+  /** Returns the permission for an operation on the settings of this target. */
+  RequiredAccess access(ClusterOptions cluster, AclOperation operation) {
+    return switch (kind) {
+      case TOPIC -> RequiredAccess.to(cluster, operation, ResourceType.TOPIC, List.of(name));
+      case GROUP -> RequiredAccess.to(cluster, operation, ResourceType.GROUP, List.of(name));
+      case BROKER, CLIENT_METRICS ->
+          new RequiredAccess(cluster, List.of(AclWords.word(operation) + " cluster"));
+    };
   }
 
   /**

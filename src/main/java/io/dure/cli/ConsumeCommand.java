@@ -1,7 +1,9 @@
 package io.dure.cli;
 
 import static io.dure.base.ProgramName.DURE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.base.PrintableText;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Collection;
@@ -15,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -28,13 +31,13 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code dure consume}: prints the records of a topic, with or without a group, until it is
- * stopped.
+ * stopped. It commits only records that it has written, and stops at the first write that fails.
  */
 @Command(
     name = "consume",
     mixinStandardHelpOptions = true,
     description = "Read records: from the start, or where the group left off.")
-final class ConsumeCommand implements Callable<Integer> {
+final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known {
   /**
    * The interval between commits. After a kill, records printed since the last commit are read
    * again.
@@ -80,13 +83,19 @@ final class ConsumeCommand implements Callable<Integer> {
   private long committedNs = System.nanoTime();
 
   @Override
+  public RequiredAccess requiredAccess() {
+    String inGroup = group.map(name -> " " + RequiredAccess.grant("--group", name)).orElse("");
+    return new RequiredAccess(cluster, List.of(RequiredAccess.grant("--read", topic) + inGroup));
+  }
+
+  @Override
   public Integer call() {
     Map<String, Object> settings = cluster.client();
     if (toEnd) {
       cluster.requireMajority();
     } else if (!cluster.silent().isEmpty()) {
       // A reader waits until the brokers are back.
-      TerminalOutput.aside().line(cluster.silent().words());
+      TerminalOutput.aside().lines(cluster.silent().words());
     }
     settings.put("auto.offset.reset", onlyNew ? "latest" : "earliest");
     settings.put("allow.auto.create.topics", false);
@@ -98,16 +107,27 @@ final class ConsumeCommand implements Callable<Integer> {
     try (var consumer = new KafkaConsumer<>(settings, bytes, bytes)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(consumer)));
       Map<TopicPartition, Long> ends = begin(consumer);
+      boolean written;
       try {
-        read(consumer, ends);
+        written = read(consumer, ends);
       } catch (WakeupException stopped) {
         // Ctrl-C: the printed records are committed below.
+        written = true;
       }
-      group.ifPresent(_ -> consumer.commitSync(printed));
+      if (group.isPresent()) {
+        if (written
+            ? StandardStreams.hasReaderDiscardedOutput()
+            : StandardStreams.isOutputPipeClosed()) {
+          // It is not known how many of the printed records the pipe's reader has used.
+          printed.clear();
+          return 1;
+        }
+        consumer.commitSync(printed);
+      }
+      return written ? 0 : 1;
     } finally {
       done.countDown();
     }
-    return 0;
   }
 
   private Map<TopicPartition, Long> begin(Consumer<byte[], byte[]> consumer) {
@@ -134,26 +154,37 @@ final class ConsumeCommand implements Callable<Integer> {
     return ends;
   }
 
-  private void read(Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
+  /** Prints records until the command is done. Returns false if standard output fails before. */
+  private boolean read(Consumer<byte[], byte[]> consumer, Map<TopicPartition, Long> ends) {
     while (max.isEmpty() || seen < max.get()) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        if (max.isPresent() && seen >= max.get()) {
-          return;
-        }
+      ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+      for (ConsumerRecord<byte[], byte[]> record : records) {
         print(record);
+        if (terminalOutput.failure().isPresent()) {
+          return false;
+        }
         printed.put(
             new TopicPartition(record.topic(), record.partition()),
             new OffsetAndMetadata(record.offset() + 1));
+        if (max.isPresent() && seen >= max.get()) {
+          return true;
+        }
       }
-      if (group.isPresent() && System.nanoTime() - committedNs > COMMIT_EVERY_NS) {
+      if (toEnd && atEnd(consumer, ends)) {
+        return true;
+      }
+      boolean commitIsDue = group.isPresent() && System.nanoTime() - committedNs > COMMIT_EVERY_NS;
+      // While no records arrive, no write reveals that the pipe's reader is gone.
+      if (seen > 0 && (records.isEmpty() || commitIsDue) && StandardStreams.isOutputPipeClosed()) {
+        return false;
+      }
+      if (commitIsDue) {
         committedNs = System.nanoTime();
         // If it fails, the next commit includes these offsets.
         consumer.commitAsync(Map.copyOf(printed), (_, _) -> {});
       }
-      if (toEnd && atEnd(consumer, ends)) {
-        return;
-      }
     }
+    return true;
   }
 
   /** Commits the printed records of revoked partitions before other members read them. */
@@ -196,15 +227,21 @@ final class ConsumeCommand implements Callable<Integer> {
     }
     var line = new ByteArrayOutputStream();
     if (keys) {
-      line.writeBytes(orNothing(record.key()));
+      line.writeBytes(shown(record.key()));
       line.write('\t');
     }
-    line.writeBytes(orNothing(record.value()));
+    line.writeBytes(shown(record.value()));
     terminalOutput.line(line.toByteArray());
   }
 
-  private static byte[] orNothing(byte @Nullable [] bytes) {
-    return bytes == null ? new byte[0] : bytes;
+  /** Returns the bytes unchanged for a pipe or a file, and as escaped text for a terminal. */
+  private static byte[] shown(byte @Nullable [] bytes) {
+    if (bytes == null) {
+      return new byte[0];
+    }
+    return StandardStreams.isOutputTerminal()
+        ? PrintableText.escape(new String(bytes, UTF_8)).getBytes(UTF_8)
+        : bytes;
   }
 
   /** Runs on Ctrl-C. Lets the reading thread commit and leave its group before the process ends. */

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.AuthorizationException;
 
 /** The results of deleting several things: some may be deleted although others were refused. */
 final class DeletionResult {
@@ -24,11 +25,13 @@ final class DeletionResult {
    * @param asked in output order
    * @param known returns the message for a failure, with {@code %s} for the names; empty for the
    *     failure's own message
+   * @param access returns the permission that deleting a name needs
    */
   DeletionResult(
       List<String> asked,
       Map<String, KafkaFuture<Void>> results,
-      Function<Throwable, Optional<String>> known)
+      Function<Throwable, Optional<String>> known,
+      Function<String, RequiredAccess> access)
       throws InterruptedException {
     for (String name : new LinkedHashSet<>(asked)) {
       try {
@@ -40,7 +43,10 @@ final class DeletionResult {
             known
                 .apply(cause)
                 .orElseGet(() ->
-                    "not known to be deleted: %s; " + DureCommand.reason(cause).replace("%", "%%"));
+                    (cause instanceof AuthorizationException
+                            ? "not deleted: %s; "
+                            : "not known to be deleted: %s; ")
+                        + DureCommand.reason(cause, access.apply(name)).replace("%", "%%"));
         refused.computeIfAbsent(words, _ -> new ArrayList<>()).add(name);
       }
     }

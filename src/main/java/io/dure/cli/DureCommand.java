@@ -2,7 +2,9 @@ package io.dure.cli;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.PrintableText;
 import io.dure.cli.demo.DemoCommand;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -59,8 +61,14 @@ final class DureCommand {
     CommandLine line = line(args);
     line.setErr(errors);
     line.setCaseInsensitiveEnumValuesAllowed(true);
+    // Group ids and record values may begin with @, and must not be replaced by a file's content.
+    line.setExpandAtFiles(false);
+    line.setParameterExceptionHandler((error, _) -> UsageErrors.report(error));
     line.setExecutionExceptionHandler((failure, command, _) -> {
-      command.getErr().println("error: " + reason(failure));
+      ("error: " + reason(failure, RequiredAccess.of(command)))
+          .lines()
+          .map(PrintableText::escape)
+          .forEach(errors::println);
       return 1;
     });
     if (args.length == 0) {
@@ -71,13 +79,20 @@ final class DureCommand {
       if (arg.indexOf(UNREADABLE) >= 0) {
         errors.println(
             "error: this argument has letters that cannot be read here: "
-                + arg
+                + PrintableText.escape(arg)
                 + System.lineSeparator()
                 + "Set a locale for them first, for example: export LC_ALL=C.UTF-8");
         return 2;
       }
     }
-    return line.execute(args);
+    int status = line.execute(args);
+    Optional<IOException> unwritten = TerminalOutput.standard().failure();
+    // A reader that has closed its pipe, as head does, has all that it wants.
+    if (unwritten.isPresent() && !StandardStreams.isOutputPipeClosed()) {
+      errors.println("error: cannot write to standard output: " + unwritten.get().getMessage());
+      return Math.max(status, 1);
+    }
+    return status;
   }
 
   /**
@@ -99,13 +114,17 @@ final class DureCommand {
   }
 
   /** Describes a failure for people, and says what to do if that is known. */
-  static String reason(Throwable failure) {
+  static String reason(Throwable failure, RequiredAccess access) {
     Throwable cause = failure;
     while (isWrapper(cause) && cause.getCause() != null) {
       cause = cause.getCause();
     }
     String message =
         cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    if (cause instanceof CommandException) {
+      return message;
+    }
+    message = PrintableText.escape(message);
     if (cause instanceof TimeoutException) {
       return message
           + System.lineSeparator()
@@ -115,10 +134,7 @@ final class DureCommand {
           + " majority of its nodes decides nothing, for one, and after an unclean stop a bare"
           + " majority waits up to unclean.restart.wait.ms. Or give --timeout more milliseconds.";
     }
-    if (cause instanceof CommandException) {
-      return message;
-    }
-    Optional<String> advice = SecurityAdvice.of(cause);
+    Optional<String> advice = SecurityAdvice.of(cause, access);
     if (advice.isPresent()) {
       // Kafka puts its own words for the whole request before this reason.
       return message.replaceFirst("^Request Request\\(.*\\) needs", "the request needs")

@@ -5,6 +5,8 @@ import static io.dure.cli.StatusCommand.object;
 
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,11 +100,16 @@ final class GroupCommand {
       name = "describe",
       mixinStandardHelpOptions = true,
       description = "Show what a group has read of each partition, and by which member.")
-  static final class Describe implements Callable<Integer> {
+  static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Groups to describe.")
     List<String> names = List.of();
+
+    @Override
+    public RequiredAccess requiredAccess() {
+      return RequiredAccess.to(cluster, AclOperation.DESCRIBE, ResourceType.GROUP, names);
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -168,7 +175,10 @@ final class GroupCommand {
         new DeletionResult(
                 names,
                 admin.deleteConsumerGroups(Set.copyOf(names)).deletedGroups(),
-                Delete::refusal)
+                Delete::refusal,
+                name ->
+                    RequiredAccess.to(
+                        cluster, AclOperation.DELETE, ResourceType.GROUP, List.of(name)))
             .tell(cluster);
         return 0;
       }

@@ -3,23 +3,24 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static io.dure.cli.StatusCommand.object;
 
-import io.dure.cli.TerminalOutput.Cell;
-import io.dure.cli.TerminalOutput.Ink;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -32,8 +33,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reset",
     mixinStandardHelpOptions = true,
-    description = "Set where a group goes on reading a topic. Nobody may be in the group.")
-final class GroupResetCommand implements Callable<Integer> {
+    description = "Reset a group's offsets. The group must have no active members.")
+final class GroupResetCommand implements Callable<Integer>, RequiredAccess.Known {
   /** The new position, parsed from the option's value. */
   private sealed interface Target {
     record Earliest() implements Target {}
@@ -65,8 +66,6 @@ final class GroupResetCommand implements Callable<Integer> {
     }
   }
 
-  private record Move(TopicPartition partition, long to) {}
-
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(paramLabel = "GROUP", description = "The group.")
@@ -92,44 +91,96 @@ final class GroupResetCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "Only show what would be set.")
   boolean dryRun;
 
+  @Option(names = "--create", description = "Create the group if it does not exist.")
+  boolean create;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    return new RequiredAccess(
+        cluster,
+        List.of(
+            RequiredAccess.grant("--read", topic) + " " + RequiredAccess.grant("--group", group)));
+  }
+
   @Override
   public Integer call() throws Exception {
     Target target = Target.of(to);
     try (Admin admin = cluster.majorityAdmin()) {
-      List<Move> moves = moves(admin, target);
-      if (!dryRun) {
-        commit(admin, moves);
+      Optional<ConsumerGroupDescription> existing = describe(admin);
+      List<OffsetReset> resets = resets(admin, target);
+      int members = existing.map(found -> found.members().size()).orElse(0);
+      if (existing.isEmpty() && !create) {
+        confirmCreation(admin);
       }
-      show(moves);
+      if (!dryRun) {
+        commit(admin, resets);
+      } else if (members > 0) {
+        TerminalOutput.aside().line("warning: the reset would be rejected: " + activeMembers());
+      }
+      show(resets, members);
       return 0;
     }
   }
 
-  private List<Move> moves(Admin admin, Target target)
+  private Optional<ConsumerGroupDescription> describe(Admin admin)
+      throws ExecutionException, InterruptedException {
+    try {
+      return Optional.ofNullable(
+          admin.describeConsumerGroups(List.of(group)).all().get().get(group));
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof GroupIdNotFoundException) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
+  private void confirmCreation(Admin admin)
+      throws ExecutionException, InterruptedException, IOException {
+    MissingName missing = MissingName.among("group", group, GroupView.names(admin));
+    if (!dryRun && StandardStreams.isInteractive()) {
+      missing.confirm();
+    } else {
+      missing.warn("The reset creates " + group + ". Add --create if that is intended.");
+    }
+  }
+
+  private String activeMembers() {
+    return "a consumer is in group %s; stop its consumers first (%s group describe %s shows them)"
+        .formatted(group, DURE, CommandWords.last(group));
+  }
+
+  private List<OffsetReset> resets(Admin admin, Target target)
       throws ExecutionException, InterruptedException {
     List<TopicPartition> chosen = chosen(admin);
+    Map<TopicPartition, OffsetAndMetadata> committed =
+        admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get();
     Map<TopicPartition, Long> earliest = offsets(admin, chosen, OffsetSpec.earliest());
-    Map<TopicPartition, Long> latest = offsets(admin, chosen, OffsetSpec.latest());
     Map<TopicPartition, Long> since =
         target instanceof Target.Since(long ms)
             ? offsets(admin, chosen, OffsetSpec.forTimestamp(ms))
             : Map.of();
-    var moves = new ArrayList<Move>();
+    // Last, so that a record which is found by its time is not beyond the end.
+    Map<TopicPartition, Long> latest = offsets(admin, chosen, OffsetSpec.latest());
+    var resets = new ArrayList<OffsetReset>();
     for (TopicPartition p : chosen) {
       long first = earliest.getOrDefault(p, 0L);
       long end = latest.getOrDefault(p, first);
       long sinceThen = since.getOrDefault(p, -1L);
-      moves.add(
-          new Move(
+      resets.add(
+          new OffsetReset(
               p,
+              first,
+              end,
+              Optional.ofNullable(committed.get(p)).map(OffsetAndMetadata::offset),
               switch (target) {
                 case Target.Earliest() -> first;
                 case Target.Latest() -> end;
-                case Target.Exactly(long offset) -> Math.clamp(offset, first, end);
+                case Target.Exactly(long offset) -> offset;
                 case Target.Since(long _) -> sinceThen < 0 ? end : sinceThen;
               }));
     }
-    return moves;
+    return resets;
   }
 
   private List<TopicPartition> chosen(Admin admin) throws ExecutionException, InterruptedException {
@@ -149,7 +200,7 @@ final class GroupResetCommand implements Callable<Integer> {
         chosen.add(new TopicPartition(topic, i));
       }
     }
-    if (!partitions.isEmpty() && chosen.size() < partitions.size()) {
+    if (!partitions.isEmpty() && chosen.size() < Set.copyOf(partitions).size()) {
       throw new CommandException(
           topic + " has partitions 0 to " + (count - 1) + ", not all of " + partitions);
     }
@@ -169,63 +220,34 @@ final class GroupResetCommand implements Callable<Integer> {
     return offsets;
   }
 
-  private void commit(Admin admin, List<Move> moves)
+  private void commit(Admin admin, List<OffsetReset> resets)
       throws ExecutionException, InterruptedException {
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    moves.forEach(move -> offsets.put(move.partition(), new OffsetAndMetadata(move.to())));
+    resets.forEach(reset -> offsets.put(reset.partition(), new OffsetAndMetadata(reset.offset())));
     try {
       admin.alterConsumerGroupOffsets(group, offsets).all().get();
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof UnknownMemberIdException
           || failure.getCause() instanceof GroupNotEmptyException) {
-        throw new CommandException(
-            "nothing was set: a consumer is in group "
-                + group
-                + "; stop its consumers first ("
-                + DURE
-                + " group describe "
-                + group
-                + " shows them)");
+        throw new CommandException("nothing was set: " + activeMembers());
       }
       throw failure;
     }
   }
 
-  private void show(List<Move> moves) {
+  private void show(List<OffsetReset> resets, int members) {
     TerminalOutput terminalOutput = TerminalOutput.standard();
-    Map<TopicPartition, Long> sorted =
-        new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
-    moves.forEach(move -> sorted.put(move.partition(), move.to()));
     if (cluster.json()) {
+      List<Map<String, Object>> maps = resets.stream().map(OffsetReset::asMap).toList();
       terminalOutput.line(
           Json.write(
-              object(
-                  "group",
-                  group,
-                  "dryRun",
-                  dryRun,
-                  "partitions",
-                  sorted.entrySet().stream()
-                      .map(e ->
-                          object(
-                              "topic",
-                              topic,
-                              "partition",
-                              e.getKey().partition(),
-                              "offset",
-                              e.getValue()))
-                      .toList())));
+              object("group", group, "dryRun", dryRun, "partitions", maps, "members", members)));
       return;
     }
     terminalOutput.line(
-        (dryRun ? "would set" : "set")
-            + " where "
-            + group
-            + " goes on"
-            + (dryRun ? " (nothing was changed)" : ""));
-    var rows = new ArrayList<List<Cell>>();
-    sorted.forEach((partition, offset) ->
-        rows.add(List.of(new Cell(partition.toString(), Ink.NAME), Cell.of(offset))));
-    terminalOutput.table(List.of("PARTITION", "OFFSET"), rows);
+        dryRun
+            ? "would set the offsets of " + group + " (nothing was changed)"
+            : "set the offsets of " + group);
+    terminalOutput.table(OffsetReset.COLUMNS, resets.stream().map(OffsetReset::asRow).toList());
   }
 }

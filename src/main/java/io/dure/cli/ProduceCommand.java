@@ -19,12 +19,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +42,7 @@ import picocli.CommandLine.Parameters;
     name = "produce",
     mixinStandardHelpOptions = true,
     description = "Write records: each line of standard input, or each -m.")
-final class ProduceCommand implements Callable<Integer> {
+final class ProduceCommand implements Callable<Integer>, RequiredAccess.Known {
   /**
    * Most records whose result was not handled yet. Bounds the memory if the input is faster than
    * the cluster.
@@ -89,6 +91,9 @@ final class ProduceCommand implements Callable<Integer> {
       description = "none, gzip, snappy, lz4 or zstd (default ${DEFAULT-VALUE}).")
   String compression = "none";
 
+  @Option(names = "--create", description = "Create the topic if it does not exist.")
+  boolean create;
+
   /** The source of the records. Returns an empty {@link Optional} at its end. */
   private interface Input {
     Optional<byte[]> next() throws IOException;
@@ -108,6 +113,9 @@ final class ProduceCommand implements Callable<Integer> {
   private final ProduceTally tally = new ProduceTally();
   private int deliveryMs;
 
+  /** Whether the topic did not exist when the command started. */
+  private boolean topicMissing;
+
   /** How long to wait for the result of a record. */
   private long resultMs;
 
@@ -118,9 +126,26 @@ final class ProduceCommand implements Callable<Integer> {
   private volatile boolean failed;
 
   @Override
+  public RequiredAccess requiredAccess() {
+    String write = RequiredAccess.grant("--write", topic);
+    return new RequiredAccess(
+        cluster,
+        topicMissing
+            ? List.of(write, RequiredAccess.grant("create topic", topic))
+            : List.of(write));
+  }
+
+  @Override
   public Integer call() throws Exception {
     var settings = cluster.client();
     cluster.requireMajority();
+    try (Admin admin = Admin.create(settings)) {
+      var target = new ProduceTopic(admin, topic);
+      topicMissing = target.isMissing();
+      if (topicMissing) {
+        target.createOrWarn(create);
+      }
+    }
     settings.remove("default.api.timeout.ms");
     settings.put("acks", "all");
     settings.put("linger.ms", 5);
@@ -276,18 +301,25 @@ final class ProduceCommand implements Callable<Integer> {
       resultMs = 0;
       producer.close(Duration.ZERO);
     } catch (ExecutionException e) {
-      Exception why = mayWriteNowhere(e) ? new TopicAuthorizationException(Set.of(topic)) : e;
-      tally.refused(sent.number(), ": " + DureCommand.reason(why));
+      tally.refused(sent.number(), ": " + reason(e));
     }
   }
 
-  /**
-   * Whether the producer got no producer id because it may write to no topic at all. What it sends
-   * after that fails with another exception, which has this one as its cause.
-   */
-  private static boolean mayWriteNowhere(Throwable failure) {
+  private String reason(ExecutionException failure) {
+    if (topicMissing && isCausedBy(failure, UnknownTopicOrPartitionException.class)) {
+      return "the broker did not create topic " + topic + "; add --create to create it";
+    }
+    // A producer that may write to no topic at all gets no producer id.
+    return DureCommand.reason(
+        isCausedBy(failure, ClusterAuthorizationException.class)
+            ? new TopicAuthorizationException(Set.of(topic))
+            : failure,
+        requiredAccess());
+  }
+
+  private static boolean isCausedBy(Throwable failure, Class<? extends Throwable> type) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ClusterAuthorizationException) {
+      if (type.isInstance(cause)) {
         return true;
       }
     }

@@ -15,7 +15,7 @@ final class SecurityAdvice {
   private SecurityAdvice() {}
 
   /** Empty if the failure has nothing to do with logins and rights. */
-  static Optional<String> of(Throwable failure) {
+  static Optional<String> of(Throwable failure, RequiredAccess access) {
     return switch (failure) {
       case SecurityDisabledException _ ->
           Optional.of(
@@ -27,15 +27,7 @@ final class SecurityAdvice {
           Optional.of(
               "An administrator may do that: name the client file of one with --command-config"
                   + " FILE.");
-      case AuthorizationException _ ->
-          Optional.of(
-              "The user lacks a right. An administrator gives it, for example by "
-                  + DURE
-                  + " acl add"
-                  + " USER --read TOPIC --group GROUP, or --write TOPIC; "
-                  + DURE
-                  + " acl check tells"
-                  + " which rule decides.");
+      case AuthorizationException _ -> Optional.of(access.advice());
       case SaslAuthenticationException _ ->
           Optional.of(
               "Name and password are in the file of --command-config. An administrator sets a new"

@@ -5,6 +5,8 @@ import static io.dure.cli.StatusCommand.object;
 
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,7 +46,7 @@ final class TopicCommand {
   private TopicCommand() {}
 
   @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a topic.")
-  static final class Create implements Callable<Integer> {
+  static final class Create implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(paramLabel = "NAME", description = "The topic's name.")
@@ -70,6 +72,16 @@ final class TopicCommand {
 
     @Option(names = "--if-absent", description = "Say nothing when the topic is there already.")
     boolean ifAbsent;
+
+    @Override
+    public RequiredAccess requiredAccess() {
+      // The command describes the topic that it has created.
+      return new RequiredAccess(
+          cluster,
+          List.of(
+              RequiredAccess.grant("create topic", name),
+              RequiredAccess.grant("describe topic", name)));
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -117,7 +129,12 @@ final class TopicCommand {
           return false;
         }
         throw new CommandException(
-            "topic " + name + " is there already; see " + DURE + " topic describe " + name);
+            "topic "
+                + name
+                + " is there already; see "
+                + DURE
+                + " topic describe "
+                + CommandWords.last(name));
       }
     }
   }
@@ -150,11 +167,16 @@ final class TopicCommand {
       name = "describe",
       mixinStandardHelpOptions = true,
       description = "Show where a topic's partitions are.")
-  static final class Describe implements Callable<Integer> {
+  static final class Describe implements Callable<Integer>, RequiredAccess.Known {
     @Mixin ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(paramLabel = "NAME", arity = "1..*", description = "Topics to describe.")
     List<String> names = List.of();
+
+    @Override
+    public RequiredAccess requiredAccess() {
+      return RequiredAccess.to(cluster, AclOperation.DESCRIBE, ResourceType.TOPIC, names);
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -238,7 +260,10 @@ final class TopicCommand {
                 failure ->
                     failure instanceof UnknownTopicOrPartitionException
                         ? Optional.of(NO_SUCH_TOPIC)
-                        : Optional.empty())
+                        : Optional.empty(),
+                name ->
+                    RequiredAccess.to(
+                        cluster, AclOperation.DELETE, ResourceType.TOPIC, List.of(name)))
             .tell(cluster);
         return 0;
       }

@@ -92,9 +92,12 @@ class UsersIT {
     assertThat(as("billing", "consume", "orders", "--group", "billing", "--to-end").out())
         .isEqualToIgnoringNewLines("123");
     assertThat(as("billing", "consume", "orders", "--group", "other", "--to-end").errors())
-        .contains("Not authorized to access group: other", "./dure acl add USER --read TOPIC");
+        .contains(
+            "Not authorized to access group: other",
+            "./dure acl add billing --read orders --group other\n");
     assertThat(input("4\n", "billing", "produce", "orders").errors())
-        .contains("Not authorized to access topics: [orders]");
+        .contains(
+            "Not authorized to access topics: [orders]", "./dure acl add billing --write orders\n");
     assertThat(as("billing", "acl", "list").errors()).contains("An administrator may do that");
     assertThat(as("billing", "doctor").out()).contains("Only the connection was checked");
 
