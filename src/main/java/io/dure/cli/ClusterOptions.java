@@ -1,7 +1,5 @@
 package io.dure.cli;
 
-import static io.dure.base.ProgramName.DURE;
-
 import io.dure.cli.ClientPath.End;
 import io.dure.config.ClientSettings;
 import io.dure.config.SettingsException;
@@ -34,7 +32,8 @@ public final class ClusterOptions {
   /** Clients require their overall timeout to cover a request and the producer's linger time. */
   private static final int LINGER_MARGIN_MS = 100;
 
-  private static final Pattern LOGIN_NAME = Pattern.compile("\\busername *= *\"?([^\" ;]+)");
+  private static final Pattern LOGIN_NAME =
+      Pattern.compile("\\busername\\s*=\\s*(?:([\"'])((?:\\\\.|.)*?)\\1|([^\\s;]+))");
 
   public enum Format {
     TEXT,
@@ -95,6 +94,9 @@ public final class ClusterOptions {
       if (!addresses.isEmpty() && !isGiven("--bootstrap")) {
         bootstrap = addresses;
       }
+      if (commandConfig.isEmpty() && !isGiven("--bootstrap")) {
+        bootstrap = LocalBrokers.orOthers(bootstrap);
+      }
     }
     return fromFile.get();
   }
@@ -118,7 +120,11 @@ public final class ClusterOptions {
   /** The user that the command logs in as; empty if it does not log in with a password. */
   Optional<String> loginName() {
     Matcher name = LOGIN_NAME.matcher(connection().getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, ""));
-    return name.find() ? Optional.of(name.group(1)) : Optional.empty();
+    if (!name.find()) {
+      return Optional.empty();
+    }
+    boolean isQuoted = name.group(1) != null;
+    return Optional.of(isQuoted ? name.group(2).replaceAll("\\\\(.)", "$1") : name.group(3));
   }
 
   private static Map<String, String> read(Path file) {
@@ -265,8 +271,6 @@ public final class ClusterOptions {
         "no broker answers at "
             + bootstrap()
             + System.lineSeparator()
-            + "Start a cluster here with "
-            + DURE
-            + " up, or name one with -b HOST:PORT.");
+            + LocalBrokers.advice(bootstrap()));
   }
 }
