@@ -114,7 +114,7 @@ final class ConsumeCommand implements Callable<Integer>, RequiredAccess.Known {
         // Ctrl-C: the printed records are committed below.
         written = true;
       }
-      if (group.isPresent()) {
+      if (group.isPresent() && !printed.isEmpty()) {
         if (written
             ? StandardStreams.hasReaderDiscardedOutput()
             : StandardStreams.isOutputPipeClosed()) {

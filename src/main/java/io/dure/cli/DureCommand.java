@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
 import picocli.CommandLine;
@@ -65,7 +66,7 @@ final class DureCommand {
     line.setExpandAtFiles(false);
     line.setParameterExceptionHandler((error, _) -> UsageErrors.report(error));
     line.setExecutionExceptionHandler((failure, command, _) -> {
-      ("error: " + reason(failure, RequiredAccess.of(command)))
+      ("error: " + reason(failure, () -> RequiredAccess.of(command)))
           .lines()
           .map(PrintableText::escape)
           .forEach(errors::println);
@@ -114,7 +115,7 @@ final class DureCommand {
   }
 
   /** Describes a failure for people, and says what to do if that is known. */
-  static String reason(Throwable failure, RequiredAccess access) {
+  static String reason(Throwable failure, Supplier<RequiredAccess> access) {
     Throwable cause = failure;
     while (isWrapper(cause) && cause.getCause() != null) {
       cause = cause.getCause();

@@ -314,7 +314,7 @@ final class ProduceCommand implements Callable<Integer>, RequiredAccess.Known {
         isCausedBy(failure, ClusterAuthorizationException.class)
             ? new TopicAuthorizationException(Set.of(topic))
             : failure,
-        requiredAccess());
+        this::requiredAccess);
   }
 
   private static boolean isCausedBy(Throwable failure, Class<? extends Throwable> type) {

@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.IllegalSaslStateException;
@@ -15,7 +16,7 @@ final class SecurityAdvice {
   private SecurityAdvice() {}
 
   /** Empty if the failure has nothing to do with logins and rights. */
-  static Optional<String> of(Throwable failure, RequiredAccess access) {
+  static Optional<String> of(Throwable failure, Supplier<RequiredAccess> access) {
     return switch (failure) {
       case SecurityDisabledException _ ->
           Optional.of(
@@ -27,7 +28,7 @@ final class SecurityAdvice {
           Optional.of(
               "An administrator may do that: name the client file of one with --command-config"
                   + " FILE.");
-      case AuthorizationException _ -> Optional.of(access.advice());
+      case AuthorizationException _ -> Optional.of(access.get().advice());
       case SaslAuthenticationException _ ->
           Optional.of(
               "Name and password are in the file of --command-config. An administrator sets a new"

@@ -60,6 +60,12 @@ class CommandLineTest {
   }
 
   @Test
+  void unknownKindOfSettingsIsRejectedWithoutAStackTrace() {
+    assertThat(run("config", "describe", "queue", "orders")).isEqualTo(1);
+    assertThat(errors.toString()).startsWith("error: ").hasLineCount(1);
+  }
+
+  @Test
   void wrongUsageHasAStatusOfItsOwn() {
     assertThat(run("topic", "create")).isEqualTo(2);
     assertThat(run("nonsense")).isEqualTo(2);

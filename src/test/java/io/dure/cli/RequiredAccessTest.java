@@ -36,7 +36,7 @@ class RequiredAccessTest {
             .asCommandLineList()
             .getLast();
     return DureCommand.reason(
-        new TopicAuthorizationException("denied"), RequiredAccess.of(command));
+        new TopicAuthorizationException("denied"), () -> RequiredAccess.of(command));
   }
 
   @Test
