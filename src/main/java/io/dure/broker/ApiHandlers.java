@@ -9,6 +9,7 @@ import io.dure.broker.config.DescribeJoinTokenHandler;
 import io.dure.broker.config.DescribeNodeHandler;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
 import io.dure.broker.config.ListConfigResourcesHandler;
+import io.dure.broker.config.StoreReloads;
 import io.dure.broker.config.UpdateFeaturesApi;
 import io.dure.broker.coordinator.TransactionVerifier;
 import io.dure.broker.fetch.FetchHandler;
@@ -164,12 +165,15 @@ public record ApiHandlers(
         .on(ApiKeys.LIST_TRANSACTIONS, new ListTransactionsHandler(transactions, cluster))
         .on(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(cluster, partitions));
     // Settings
+    var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     table
         .on(ApiKeys.DESCRIBE_CONFIGS, describeConfigs(broker, quotas))
-        .on(ApiKeys.ALTER_CONFIGS, ForwardingHandler.of(new AlterConfigsApi(), cluster))
+        .on(
+            ApiKeys.ALTER_CONFIGS,
+            reloads.replacing(ForwardingHandler.of(new AlterConfigsApi(), cluster)))
         .on(
             ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            new IncrementalAlterConfigsHandler(cluster, broker.loggers()))
+            reloads.incremental(new IncrementalAlterConfigsHandler(cluster, broker.loggers())))
         .on(ApiKeys.LIST_CONFIG_RESOURCES, new ListConfigResourcesHandler(cluster))
         .on(ApiKeys.UPDATE_FEATURES, ForwardingHandler.of(new UpdateFeaturesApi(), cluster));
     // Replicas and brokers

@@ -11,6 +11,7 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.DataVolume;
 import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.Loggers;
+import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
@@ -52,6 +53,7 @@ public record BrokerServices(
     List<String> openToAll,
     JoinTokens joinTokens,
     CertificateAuthorities authorities,
+    TlsStores tlsStores,
     QuotaWindow quotaWindow,
     MemoryAccounts memory,
     Clock clock,

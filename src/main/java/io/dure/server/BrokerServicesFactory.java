@@ -10,6 +10,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.DataVolume;
 import io.dure.broker.request.JoinTokens;
+import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.runtime.Node;
@@ -38,6 +39,7 @@ final class BrokerServicesFactory {
       Audit audit,
       List<String> openToAll,
       JoinTokens joinTokens,
+      TlsStores tlsStores,
       CertificateAuthorities authorities) {
     return new BrokerServices(
         cluster,
@@ -55,6 +57,7 @@ final class BrokerServicesFactory {
         openToAll,
         joinTokens,
         authorities,
+        tlsStores,
         QuotaServerSettings.window(config),
         node.memory(),
         clock,

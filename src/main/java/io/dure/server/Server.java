@@ -320,6 +320,7 @@ final class Server {
                 new AuditFile(disk, clock),
                 openToAll,
                 security::joinToken,
+                new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.authorities(nodes, cluster)));
     fresh.setBrokerRequestHandler(
         security.answering(

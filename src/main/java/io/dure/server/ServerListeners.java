@@ -35,7 +35,12 @@ final class ServerListeners {
   private final UserPasswords passwords;
 
   /** Listeners with the same settings share them. */
-  private final Map<TlsSettings, Tls> certificates = new HashMap<>();
+  private final Map<TlsSettings, Tls> ofBrokers = new HashMap<>();
+
+  private final Map<TlsSettings, Tls> ofClients = new HashMap<>();
+
+  /** The certificates of each listener that has TLS. */
+  private final Map<ListenerConfig, Tls> secured = new HashMap<>();
 
   private final List<Listener> open = new ArrayList<>();
 
@@ -75,10 +80,15 @@ final class ServerListeners {
       Optional<Tls> tls = Optional.empty();
       if (listener.tls().isPresent()) {
         TlsSettings settings = listener.tls().get();
-        if (!certificates.containsKey(settings)) {
-          certificates.put(settings, Tls.of(settings, forBrokers));
+        Map<TlsSettings, Tls> shared =
+            forBrokers || ofBrokers.containsKey(settings) ? ofBrokers : ofClients;
+        Tls certificates = shared.get(settings);
+        if (certificates == null) {
+          certificates = Tls.of(settings, forBrokers);
+          shared.put(settings, certificates);
         }
-        tls = Optional.ofNullable(certificates.get(settings));
+        secured.put(listener, certificates);
+        tls = Optional.of(certificates);
       }
       Optional<Logins> logins =
           listener.logins().isPresent()
@@ -141,7 +151,12 @@ final class ServerListeners {
 
   /** The certificates of all listeners. */
   List<Tls> certificates() {
-    return List.copyOf(certificates.values());
+    return secured.values().stream().distinct().toList();
+  }
+
+  /** The certificates of each listener that has TLS. */
+  Map<ListenerConfig, Tls> secured() {
+    return Map.copyOf(secured);
   }
 
   /** Binds all addresses. The system queues connections until {@link #start}. */

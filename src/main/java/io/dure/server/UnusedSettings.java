@@ -21,7 +21,10 @@ final class UnusedSettings {
   private static final String MEMBERS =
       "name the founding members with cluster (--cluster), or members of a running cluster with"
           + " join (--join)";
-  private static final String NO_ROLES = "every node is broker and controller";
+  private static final String MEMBERS_GIVEN =
+      "cluster (--cluster) or join (--join) takes precedence";
+  private static final String NO_ROLES =
+      "without a voter list, every node is broker and controller";
   private static final String OWN_TOPICS =
       "the cluster's own topics have three copies as soon as there are three brokers, and a"
           + " majority of them acknowledges";
@@ -36,8 +39,8 @@ final class UnusedSettings {
       Map.ofEntries(
           Map.entry("process.roles", NO_ROLES),
           Map.entry("controller.listener.names", NO_ROLES),
-          Map.entry("controller.quorum.voters", MEMBERS),
-          Map.entry("controller.quorum.bootstrap.servers", MEMBERS),
+          Map.entry("controller.quorum.voters", MEMBERS_GIVEN),
+          Map.entry("controller.quorum.bootstrap.servers", MEMBERS_GIVEN),
           Map.entry(
               "zookeeper.connect",
               "brokers do not find each other through ZooKeeper; for a cluster of several, "

@@ -10,6 +10,7 @@ import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeVolume;
 import io.dure.broker.request.JoinTokens;
+import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.TxnSettings;
@@ -46,6 +47,7 @@ class ApiHandlersTest {
                 List.of(),
                 JoinTokens.NONE,
                 CertificateAuthorities.NONE,
+                TlsStores.NONE,
                 QuotaWindow.DEFAULT,
                 new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
                 new Clock() {

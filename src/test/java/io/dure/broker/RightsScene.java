@@ -16,6 +16,7 @@ import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.JoinTokens;
+import io.dure.broker.request.TlsStores;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.group.GroupSettings;
@@ -129,6 +130,7 @@ final class RightsScene {
         List.of(),
         JoinTokens.NONE,
         CertificateAuthorities.NONE,
+        TlsStores.NONE,
         QuotaWindow.DEFAULT,
         new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
         clock,

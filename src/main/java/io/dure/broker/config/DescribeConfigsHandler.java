@@ -17,6 +17,7 @@ import io.dure.metadata.ConfigKey;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
 import io.dure.metadata.GroupKeys;
+import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.security.AclOperation;
@@ -45,6 +46,7 @@ public final class DescribeConfigsHandler
   private static final byte OF_CLIENT_METRICS = 7;
   private static final byte OF_GROUP = 8;
   private static final byte TEXT = 2;
+  private static final String REPLICATION_FACTOR = "default.replication.factor";
 
   /** Kafka's type of settings whose value is never returned. */
   private static final byte PASSWORD = 9;
@@ -238,6 +240,12 @@ public final class DescribeConfigsHandler
             .orElseGet(() -> config != null && config.isDefault() ? config.value() : "");
     if (!otherwise.isEmpty() || layers.isEmpty()) {
       layers.add(synonym(key, otherwise, TopicSettings.Source.DEFAULT.code()));
+    }
+    if (key.equals(REPLICATION_FACTOR)) {
+      // Clients create topics with this value, so it is limited as for a topic without a factor.
+      int brokers = Math.max(1, NodeRoles.replicaHosts(cluster.image()).size());
+      DescribeConfigsSynonym effective = layers.getFirst();
+      effective.setValue("" + Math.min(Integer.parseInt(effective.value().strip()), brokers));
     }
     return layers;
   }
