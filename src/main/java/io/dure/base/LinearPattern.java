@@ -2,6 +2,7 @@ package io.dure.base;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -13,10 +14,25 @@ public final class LinearPattern {
   /** Limit of the length of a compiled pattern, in steps. Nested repeats multiply. */
   private static final long MAX_STEPS = 20_000;
 
+  /** Compiling and matching are recursive; these limits keep them within a stack of 512 KiB. */
+  private static final long MAX_BRANCHES = 2_000;
+
+  private static final int MAX_DEPTH = 1_040;
+
+  private static final int PATTERN_BYTES = 1_000;
+  private static final int STEP_BYTES = 120;
+  private static final int UNICODE_CLASS_BYTES = 6_000;
+
   private final Pattern pattern;
+  private final long steps;
+  private final long sizeBytes;
 
   private LinearPattern(Pattern pattern) {
     this.pattern = pattern;
+    String regex = pattern.pattern();
+    this.steps = Math.max(PatternSize.of(regex).steps(), 1);
+    long unicodeClasses = regex.toLowerCase(Locale.ROOT).split("\\\\p", -1).length - 1L;
+    this.sizeBytes = PATTERN_BYTES + steps * STEP_BYTES + unicodeClasses * UNICODE_CLASS_BYTES;
   }
 
   /**
@@ -28,8 +44,19 @@ public final class LinearPattern {
           "has %d characters, more than %d: use a shorter pattern"
               .formatted(regex.length(), maxChars));
     }
-    if (steps(regex) > MAX_STEPS) {
-      return Optional.of("repeats repeats too often: use smaller counts");
+    PatternSize size = PatternSize.of(regex);
+    if (size.steps() > MAX_STEPS) {
+      return Optional.of(
+          "expands to more than %d steps: use smaller repeat counts".formatted(MAX_STEPS));
+    }
+    if (size.branches() > MAX_BRANCHES) {
+      return Optional.of(
+          "has more than %d alternatives and optional parts: simplify it".formatted(MAX_BRANCHES));
+    }
+    if (size.depth() > MAX_DEPTH) {
+      return Optional.of(
+          "is nested too deeply: use at most 250 nested groups, and * or + instead of a range"
+              + " of more than 500 repetitions");
     }
     try {
       Pattern.compile(regex);
@@ -44,6 +71,16 @@ public final class LinearPattern {
     return new LinearPattern(Pattern.compile(regex));
   }
 
+  /** The length of the compiled pattern. Matching takes at most so many steps per character. */
+  public long steps() {
+    return steps;
+  }
+
+  /** The estimated heap of the compiled pattern. */
+  public long sizeBytes() {
+    return sizeBytes;
+  }
+
   public boolean matches(String text) {
     return pattern.matches(text);
   }
@@ -51,36 +88,5 @@ public final class LinearPattern {
   @Override
   public String toString() {
     return pattern.pattern();
-  }
-
-  /**
-   * An upper limit for the length of the compiled pattern: its length times the counts of all its
-   * repeats.
-   */
-  private static long steps(String regex) {
-    long steps = Math.max(regex.length(), 1);
-    for (int at = regex.indexOf('{'); at >= 0; at = regex.indexOf('{', at + 1)) {
-      long count = largestCount(regex, at + 1);
-      steps = Math.min(steps * Math.max(count, 1), Integer.MAX_VALUE);
-    }
-    return steps;
-  }
-
-  /** The largest number up to the closing brace; 1 if this is not a repeat. */
-  private static long largestCount(String regex, int from) {
-    long largest = 1;
-    long number = 0;
-    for (int i = from; i < regex.length(); i++) {
-      char c = regex.charAt(i);
-      if (c >= '0' && c <= '9') {
-        number = Math.min(number * 10 + (c - '0'), Integer.MAX_VALUE);
-        largest = Math.max(largest, number);
-      } else if (c == ',') {
-        number = 0;
-      } else {
-        return c == '}' ? largest : 1;
-      }
-    }
-    return 1;
   }
 }
