@@ -106,10 +106,11 @@ public record ApiHandlers(
     BrokerSettings settings = broker.settings();
     Rng rng = broker.rng();
     var creation = new TopicCreation(cluster, settings, rng);
-    var groups = new GroupShards(cluster, broker.groupSettings(), broker.clock());
+    var groups = new GroupShards(cluster, broker.groupSettings(), broker.memory(), broker.clock());
     partitions.listen(InternalTopics.OFFSETS, groups);
     var ids = new ProducerIds(cluster, broker.home());
-    var transactions = new TxnShards(cluster, broker.txnSettings(), ids, broker.clock());
+    var transactions =
+        new TxnShards(cluster, broker.txnSettings(), ids, broker.memory(), broker.clock());
     partitions.listen(InternalTopics.TRANSACTIONS, transactions);
     TransactionVerifier verifier = new RemoteTransactionVerifier(cluster);
     var telemetry = new ClientTelemetry(cluster, broker.home(), broker.telemetryMaxBytes(), rng);

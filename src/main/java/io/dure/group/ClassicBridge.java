@@ -5,6 +5,7 @@ import io.dure.group.consumer.ClassicMembers;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.ConsumerProtocol;
+import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.MemberRemovals;
 import io.dure.group.consumer.MemberSubscription;
@@ -95,14 +96,14 @@ final class ClassicBridge {
       String memberId,
       ConsumerProtocol.Subscription subscription,
       GroupDecisionBuilder decision) {
+    MemberSubscription terms = terms(join, subscription);
+    GroupEnvironment environment = groupClusterView.rules(group.id());
+    if (!ConsumerSize.admit(group, memberId, terms, environment.memory())) {
+      refuse(ticket, WireError.POLICY_VIOLATION, join.member().memberId(), decision);
+      return;
+    }
     ConsumerMember joined =
-        ClassicMembers.join(
-            group,
-            memberId,
-            terms(join, subscription),
-            subscription,
-            groupClusterView.rules(group.id()),
-            decision.journal());
+        ClassicMembers.join(group, memberId, terms, subscription, environment, decision.journal());
     decision.reply(ticket, joined(joined));
     conversion.downIfOnlyClassicAreLeft(group.id(), decision);
   }

@@ -43,12 +43,12 @@ final class ConsumerGroups {
     GroupEnvironment environment = groupClusterView.rules(groupId);
     Optional<HeartbeatResponse> malformed =
         Heartbeats.malformed(
-            command.heartbeatRequest(),
-            environment.settings(),
-            RecordCodec.MAX_TEXT_CHARS,
-            settings.maxSubscriptionBytes());
+            command.heartbeatRequest(), environment.settings(), settings.maxSubscriptionBytes());
     if (malformed.isPresent()) {
       return malformed.get();
+    }
+    if (!table.admission().admitHeartbeat(command.heartbeatRequest(), environment.topics())) {
+      return HeartbeatResponse.refused(WireError.POLICY_VIOLATION, GroupAdmission.NO_MEMORY);
     }
     Optional<Group> known = table.find(groupId);
     if (command.heartbeatRequest().memberEpoch() == 0) {
@@ -143,13 +143,28 @@ final class ConsumerGroups {
     conversion.downIfOnlyClassicAreLeft(group.id(), decision);
   }
 
-  void onTopics(GroupDecisionBuilder decision) {
+  /** Queues all groups to take up a new image of the cluster. */
+  void onTopics() {
     for (Group group : table.all()) {
-      group
-          .consumer()
-          .ifPresent(g ->
-              TargetAssignments.onTopics(g, groupClusterView.rules(g.id()), decision.journal()));
+      if (group.consumer().filter(g -> !g.isEmpty()).isPresent()) {
+        groupClusterView.refresh().add(group.id());
+      }
     }
+  }
+
+  /** Does a bounded part of the queued work. */
+  void refreshTopics(GroupDecisionBuilder decision) {
+    groupClusterView
+        .refresh()
+        .runTurn(
+            decision.nowMs(),
+            id ->
+                table
+                    .find(id)
+                    .flatMap(Group::consumer)
+                    .ifPresent(g ->
+                        TargetAssignments.onTopics(
+                            g, groupClusterView.rules(id), decision.journal())));
   }
 
   void onResume(GroupDecisionBuilder decision) {

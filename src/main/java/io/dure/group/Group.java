@@ -1,11 +1,13 @@
 package io.dure.group;
 
+import io.dure.base.HeapSize;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -24,9 +26,15 @@ import java.util.Set;
  */
 final class Group {
   private final String id;
-  private final Map<String, Member> members = new LinkedHashMap<>();
-  private final Map<String, String> staticIds = new HashMap<>();
-  private final Map<String, Long> pendingDeadlines = new LinkedHashMap<>();
+
+  // Many groups have only offsets, so these tables are allocated when they are first written.
+  private Map<String, Member> members = Collections.emptyMap();
+  private Map<String, String> staticIds = Collections.emptyMap();
+  private Map<String, Long> pendingDeadlines = Collections.emptyMap();
+
+  private long memberBytes;
+  private long pendingBytes;
+  private long countedBytes;
   private final GroupOffsets offsets;
   private String protocolType = "";
   private int generation;
@@ -36,7 +44,7 @@ final class Group {
   private Optional<ConsumerGroup> consumer = Optional.empty();
 
   Group(String id, long wallMs) {
-    this(id, wallMs, new GroupOffsets());
+    this(id, wallMs, new GroupOffsets(id));
   }
 
   Group(String id, long wallMs, GroupOffsets offsets) {
@@ -81,7 +89,15 @@ final class Group {
     if (members.isEmpty()) {
       leader = Optional.of(member.id());
     }
-    pendingDeadlines.remove(member.id());
+    forgetPending(member.id());
+    put(member);
+  }
+
+  private void put(Member member) {
+    if (members.isEmpty()) {
+      members = new LinkedHashMap<>(2);
+      staticIds = new HashMap<>(2);
+    }
     members.put(member.id(), member);
     member.instanceId().ifPresent(name -> staticIds.put(name, member.id()));
   }
@@ -103,8 +119,7 @@ final class Group {
     var all = new ArrayList<>(members.values());
     all.replaceAll(m -> m == leaver ? taker : m);
     members.clear();
-    all.forEach(m -> members.put(m.id(), m));
-    taker.instanceId().ifPresent(name -> staticIds.put(name, taker.id()));
+    all.forEach(this::put);
     if (isLeader(leaver.id())) {
       leader = Optional.of(taker.id());
     }
@@ -189,7 +204,12 @@ final class Group {
   // ---- pending members: they have a member id and have to join with it (KIP-394)
 
   void expectJoinOf(String memberId, long deadlineMs) {
-    pendingDeadlines.put(memberId, deadlineMs);
+    if (pendingDeadlines.isEmpty()) {
+      pendingDeadlines = new LinkedHashMap<>(2);
+    }
+    if (pendingDeadlines.put(memberId, deadlineMs) == null) {
+      pendingBytes += GroupSize.ofPendingMember(memberId);
+    }
   }
 
   boolean isPending(String memberId) {
@@ -197,7 +217,12 @@ final class Group {
   }
 
   void forgetPending(String memberId) {
-    pendingDeadlines.remove(memberId);
+    if (pendingDeadlines.remove(memberId) != null) {
+      pendingBytes -= GroupSize.ofPendingMember(memberId);
+    }
+    if (pendingDeadlines.isEmpty()) {
+      pendingDeadlines = Collections.emptyMap();
+    }
   }
 
   Map<String, Long> pendingDeadlines() {
@@ -329,8 +354,8 @@ final class Group {
   /** Applies a group record. Members that are already known keep their waiting requests. */
   void restore(GroupRecord.GroupStored stored) {
     Map<String, Member> before = new HashMap<>(members);
-    members.clear();
-    staticIds.clear();
+    members = Collections.emptyMap();
+    staticIds = Collections.emptyMap();
     protocolType = stored.protocolType();
     generation = stored.generation();
     protocol = stored.protocol();
@@ -341,9 +366,9 @@ final class Group {
               .filter(m -> m.toStored(protocol.orElse(""), s.assignment()).equals(s))
               .orElseGet(() -> Member.restored(s, protocol));
       member.assign(s.assignment());
-      members.put(member.id(), member);
-      member.instanceId().ifPresent(name -> staticIds.put(name, member.id()));
+      put(member);
     }
+    measureMembers();
     if (members.isEmpty()) {
       groupPhase = new GroupPhase.Empty(stored.settledMs());
     } else if (groupPhase instanceof GroupPhase.Completing c) {
@@ -351,6 +376,41 @@ final class Group {
     } else if (!(groupPhase instanceof GroupPhase.Stable)) {
       groupPhase = new GroupPhase.Stable(Long.MAX_VALUE, Set.of());
     }
+  }
+
+  // ---- memory
+
+  /** Estimates the heap of the classic members again. Takes time in proportion to their number. */
+  void measureMembers() {
+    memberBytes = 0;
+    for (Member member : members.values()) {
+      memberBytes += member.sizeBytes() + member.assignment().sizeBytes();
+    }
+  }
+
+  /** The estimated heap of the classic members, including pending ones. */
+  long membershipBytes() {
+    long bytes = memberBytes + pendingBytes;
+    if (bytes > 0) {
+      return bytes + GroupSize.ofMembership(protocolType);
+    }
+    return protocolType.isEmpty() ? 0 : HeapSize.of(protocolType);
+  }
+
+  /** Returns by how many bytes the group has grown since the last call. */
+  long recount() {
+    long before = countedBytes;
+    countedBytes =
+        GroupSize.ofGroup(id)
+            + offsets.sizeBytes()
+            + membershipBytes()
+            + consumer().map(ConsumerGroup::sizeBytes).orElse(0L);
+    return countedBytes - before;
+  }
+
+  /** The size at the last {@link #recount}. */
+  long countedBytes() {
+    return countedBytes;
   }
 
   // ---- accessors

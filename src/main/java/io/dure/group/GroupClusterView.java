@@ -1,9 +1,11 @@
 package io.dure.group;
 
 import io.dure.base.Identity;
+import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.GroupEnvironment;
+import io.dure.group.consumer.TopicRefresh;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
@@ -18,10 +20,13 @@ import java.util.Map;
 final class GroupClusterView {
   private final GroupSettings settings;
   private final NodeId self;
+  private final MemoryAllowance memory;
+  private final TopicRefresh refresh = new TopicRefresh();
   private ClusterImage image = ClusterImage.EMPTY;
   private Topics topics = new Topics(ClusterImage.EMPTY);
 
-  GroupClusterView(GroupSettings settings, NodeId self) {
+  GroupClusterView(GroupSettings settings, NodeId self, MemoryAllowance memory) {
+    this.memory = memory;
     this.settings = settings;
     this.self = self;
   }
@@ -36,13 +41,17 @@ final class GroupClusterView {
     return true;
   }
 
+  TopicRefresh refresh() {
+    return refresh;
+  }
+
   Topics topics() {
     return topics;
   }
 
   /** The settings and topics that apply to the group. */
   GroupEnvironment rules(String groupId) {
-    return new GroupEnvironment(settings(groupId), topics);
+    return new GroupEnvironment(settings(groupId), topics, refresh, memory);
   }
 
   /**

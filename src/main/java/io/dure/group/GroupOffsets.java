@@ -1,9 +1,14 @@
 package io.dure.group;
 
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The offsets of one group: the committed ones, and the pending ones, which producers have sent in
@@ -23,11 +28,35 @@ final class GroupOffsets {
   private record Placed(long order, StoredOffset offset) {}
 
   /** Offsets by topic and partition. A topic without offsets has no entry. */
-  private static final class Places {
+  private final class Places {
     private final Map<String, Map<Integer, Placed>> topics = new TreeMap<>();
+    private long sizeBytes;
 
     void put(String topic, int partition, Placed placed) {
-      topics.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, placed);
+      if (!topics.containsKey(topic)) {
+        sizeBytes += GroupSize.ofTopic(topic);
+      }
+      Placed replaced = topics.computeIfAbsent(topic, _ -> new TreeMap<>()).put(partition, placed);
+      sizeBytes += bytesOf(placed) - bytesOf(replaced);
+    }
+
+    private long bytesOf(@Nullable Placed placed) {
+      return placed == null ? 0 : GroupSize.ofOffset(groupId, placed.offset().metadata());
+    }
+
+    /** The most by which these offsets would increase the size. */
+    long growth(List<GroupCommand.OffsetToCommit> offsets) {
+      Set<String> newTopics = new HashSet<>();
+      long bytes = 0;
+      for (GroupCommand.OffsetToCommit each : offsets) {
+        String topic = each.key().topic();
+        if (!topics.containsKey(topic) && newTopics.add(topic)) {
+          bytes += GroupSize.ofTopic(topic);
+        }
+        long before = bytesOf(get(topic, each.key().partition()).orElse(null));
+        bytes += Math.max(GroupSize.ofOffset(groupId, each.metadata()) - before, 0);
+      }
+      return bytes;
     }
 
     void putIfLater(String topic, int partition, Placed placed) {
@@ -43,8 +72,9 @@ final class GroupOffsets {
     void remove(String topic, int partition) {
       Map<Integer, Placed> ofTopic = topics.get(topic);
       if (ofTopic != null) {
-        ofTopic.remove(partition);
+        sizeBytes -= bytesOf(ofTopic.remove(partition));
         if (ofTopic.isEmpty()) {
+          sizeBytes -= GroupSize.ofTopic(topic);
           topics.remove(topic);
         }
       }
@@ -62,7 +92,36 @@ final class GroupOffsets {
   }
 
   private final Places committed = new Places();
-  private final Map<Long, Places> pending = new HashMap<>();
+  private final String groupId;
+
+  /** Allocated when it is first written. */
+  private Map<Long, Places> pending = Collections.emptyMap();
+
+  GroupOffsets(String groupId) {
+    this.groupId = groupId;
+  }
+
+  /** The estimated heap of all offsets, committed and pending. */
+  long sizeBytes() {
+    long bytes = committed.sizeBytes;
+    for (Places its : pending.values()) {
+      bytes += GroupSize.TRANSACTION_BYTES + its.sizeBytes;
+    }
+    return bytes;
+  }
+
+  /** The most by which these offsets would increase the size once they are committed. */
+  long growth(List<GroupCommand.OffsetToCommit> offsets) {
+    return committed.growth(offsets);
+  }
+
+  /** The most by which they would increase it while they are pending. */
+  long pendingGrowth(long producerId, List<GroupCommand.OffsetToCommit> offsets) {
+    Places its = pending.get(producerId);
+    return its == null
+        ? GroupSize.TRANSACTION_BYTES + new Places().growth(offsets)
+        : its.growth(offsets);
+  }
 
   void store(long order, String topic, int partition, StoredOffset offset) {
     committed.put(topic, partition, new Placed(order, offset));
@@ -70,6 +129,9 @@ final class GroupOffsets {
 
   /** Stores a pending offset; {@link #complete} commits or drops it. */
   void storePending(long order, long producerId, String topic, int partition, StoredOffset offset) {
+    if (pending.isEmpty()) {
+      pending = new HashMap<>(2);
+    }
     pending
         .computeIfAbsent(producerId, _ -> new Places())
         .put(topic, partition, new Placed(order, offset));

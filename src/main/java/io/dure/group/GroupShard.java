@@ -1,8 +1,10 @@
 package io.dure.group;
 
+import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
+import java.util.Optional;
 
 /**
  * The groups of one partition of {@code __consumer_offsets}, as a state machine: commands and time
@@ -19,7 +21,8 @@ import io.dure.metadata.ClusterImage;
  */
 public final class GroupShard {
   private final GroupSettings settings;
-  private final GroupTable table = new GroupTable();
+  private final GroupTable table;
+  private final MemoryAllowance memory;
   private final GroupClusterView groupClusterView;
   private final ConsumerGroups consumers;
   private final ClassicBridge bridge;
@@ -32,13 +35,23 @@ public final class GroupShard {
   private final Rebalance rebalance;
   private long nextExpiryMs = Long.MAX_VALUE;
 
-  /**
-   * @param self the broker that leads the partition
-   */
+  /** Creates a shard without a limit on its memory. */
   public GroupShard(GroupSettings settings, NodeId self) {
+    this(settings, self, MemoryAllowance.unlimited());
+  }
+
+  /**
+   * Creates an empty shard.
+   *
+   * @param self the broker that leads the partition
+   * @param memory limits what requests may add; replayed records are only counted
+   */
+  public GroupShard(GroupSettings settings, NodeId self, MemoryAllowance memory) {
+    this.memory = memory;
+    this.table = new GroupTable(memory);
     this.settings = settings;
     rebalance = new Rebalance(settings);
-    groupClusterView = new GroupClusterView(settings, self);
+    groupClusterView = new GroupClusterView(settings, self, memory);
     var conversion = new Conversion(table, groupClusterView, rebalance);
     consumers = new ConsumerGroups(table, settings, groupClusterView, conversion);
     bridge = new ClassicBridge(table, groupClusterView, conversion);
@@ -70,12 +83,14 @@ public final class GroupShard {
   public Decision resume(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
+    memory.markLoaded();
     groupClusterView.take(image);
     consumers.onResume(decision);
     for (Group group : table.all()) {
       group.members().forEach(m -> decision.expect(group, m, m.sessionTimeoutMs()));
       if (group.size() > settings.maxMembers() || group.lacksLeader()) {
         rebalance.prepare(group, decision);
+        table.recountMembers(group.id());
       }
     }
     return decision.done();
@@ -83,12 +98,13 @@ public final class GroupShard {
 
   /**
    * Takes a new image of the cluster. Groups of the new protocol whose topics changed begin a new
-   * epoch.
+   * epoch; if that is much work, in later ticks.
    */
   public Decision onImage(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     if (groupClusterView.take(image)) {
-      consumers.onTopics(decision);
+      consumers.onTopics();
+      consumers.refreshTopics(decision);
     }
     return decision.done();
   }
@@ -132,7 +148,18 @@ public final class GroupShard {
       case GroupCommand.ListGroups c -> groupAdminRules.list(ticket, c, decision);
       case GroupCommand.DeleteGroup c -> groupAdminRules.delete(ticket, c, decision);
     }
+    changedMembership(command).ifPresent(table::recountMembers);
     return decision.done();
+  }
+
+  /** The group whose classic members the command may change without a record. */
+  private static Optional<String> changedMembership(GroupCommand<?> command) {
+    return switch (command) {
+      case GroupCommand.Join c -> Optional.of(c.groupId());
+      case GroupCommand.Sync c -> Optional.of(c.groupId());
+      case GroupCommand.Leave c -> Optional.of(c.groupId());
+      default -> Optional.empty();
+    };
   }
 
   /**
@@ -149,6 +176,7 @@ public final class GroupShard {
   public Decision tick(Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     onTime(decision);
+    consumers.refreshTopics(decision);
     if (now.nowMs() >= nextExpiryMs) {
       nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
       if (now.wallIsPlausible()) {
@@ -162,6 +190,7 @@ public final class GroupShard {
     for (Group group : table.due(decision.nowMs())) {
       leaveGroupRules.onTime(group, decision);
       group.consumer().ifPresent(g -> consumers.onTime(g, decision));
+      table.recountMembers(group.id());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.group;
 
+import io.dure.base.MemoryAllowance;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,7 +22,26 @@ final class GroupTable {
   private final Map<String, Alarm> alarmOf = new TreeMap<>();
   private final NavigableSet<Alarm> alarms =
       new TreeSet<>(Comparator.comparingLong(Alarm::atMs).thenComparing(Alarm::groupId));
+  private final MemoryAllowance memory;
   private long applied;
+
+  GroupTable(MemoryAllowance memory) {
+    this.memory = memory;
+  }
+
+  GroupAdmission admission() {
+    return new GroupAdmission(this, memory);
+  }
+
+  /** Counts the memory of a group whose classic members may have changed. */
+  void recountMembers(String groupId) {
+    find(groupId).ifPresent(Group::measureMembers);
+    recount(groupId);
+  }
+
+  private void recount(String groupId) {
+    find(groupId).ifPresent(group -> memory.add(group.recount()));
+  }
 
   Optional<Group> find(String groupId) {
     return Optional.ofNullable(groups.get(groupId));
@@ -90,6 +110,7 @@ final class GroupTable {
         dropIfUnused(group);
       }
     }
+    recount(record.groupId());
   }
 
   /**
@@ -101,12 +122,16 @@ final class GroupTable {
     if (concerned != null) {
       for (String groupId : concerned) {
         find(groupId).ifPresent(g -> g.offsets().complete(producerId, commit));
+        recount(groupId);
       }
     }
   }
 
   private void drop(String groupId) {
-    groups.remove(groupId);
+    Group dropped = groups.remove(groupId);
+    if (dropped != null) {
+      memory.add(-dropped.countedBytes());
+    }
     Alarm alarm = alarmOf.remove(groupId);
     if (alarm != null) {
       alarms.remove(alarm);

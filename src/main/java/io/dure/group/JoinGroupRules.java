@@ -2,6 +2,7 @@ package io.dure.group;
 
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.wire.Blob;
+import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,6 +52,8 @@ final class JoinGroupRules {
       refuse(ticket, WireError.UNKNOWN_MEMBER_ID, join.member().memberId(), decision);
     } else if (known.isEmpty() && table.size() >= settings.maxGroups()) {
       refuse(ticket, WireError.POLICY_VIOLATION, "", decision);
+    } else if (!table.admission().admitJoin(join, newId(join))) {
+      refuse(ticket, WireError.POLICY_VIOLATION, join.member().memberId(), decision);
     } else {
       Group group = table.findOrMake(join.groupId(), decision.wallMs());
       if (!hasRoomFor(group, join.member())) {
@@ -67,10 +70,10 @@ final class JoinGroupRules {
   }
 
   private WireError malformed(GroupCommand.Join join) {
-    if (join.groupId().isEmpty() || join.groupId().length() > RecordCodec.MAX_TEXT_CHARS) {
+    if (join.groupId().isEmpty() || !RecordWriter.fits(join.groupId())) {
       return WireError.INVALID_GROUP_ID;
     }
-    if (!texts(join).allMatch(text -> text.length() <= RecordCodec.MAX_TEXT_CHARS)) {
+    if (!texts(join).allMatch(RecordWriter::fits)) {
       return WireError.INVALID_REQUEST;
     }
     if (join.sessionTimeoutMs() < settings.minSessionMs()

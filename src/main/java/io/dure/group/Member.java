@@ -89,6 +89,11 @@ final class Member {
     return member;
   }
 
+  /** The estimated heap of the member, without its assignment. */
+  long sizeBytes() {
+    return GroupSize.ofMember(id, instanceId, clientId, clientHost, protocols);
+  }
+
   List<Protocol> protocols() {
     return protocols;
   }

@@ -3,7 +3,9 @@ package io.dure.group;
 import io.dure.base.TopicId;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerProtocol;
+import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.PartitionSet;
+import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +18,8 @@ import java.util.function.Consumer;
  * deleted topics.
  */
 final class Offsets {
+  private static final int MAX_KEY_BYTES = 8 << 20;
+
   private final GroupTable table;
   private final GroupSettings settings;
 
@@ -32,7 +36,9 @@ final class Offsets {
     store(
         ticket,
         commit.offsets(),
-        refusal,
+        refusal == WireError.NONE
+            ? admit(commit.groupId(), commit.offsets(), Optional.empty())
+            : refusal,
         o -> decision.store(stored(commit, o, decision)),
         decision);
   }
@@ -69,15 +75,36 @@ final class Offsets {
    */
   void commitInTransaction(
       long ticket, GroupCommand.CommitInTransaction commit, GroupDecisionBuilder decision) {
+    WireError refusal = refusal(commit);
     store(
         ticket,
         commit.offsets(),
-        refusal(commit),
+        refusal == WireError.NONE
+            ? admit(commit.groupId(), commit.offsets(), Optional.of(commit.producer()))
+            : refusal,
         o ->
             decision.store(
                 new GroupRecord.OffsetPending(
                     commit.producer(), stored(commit.groupId(), o, decision))),
         decision);
+  }
+
+  private boolean isTooLong(GroupCommand.OffsetToCommit offset) {
+    return offset.metadata().length() > settings.maxOffsetMetadataChars()
+        || !RecordWriter.fits(offset.metadata());
+  }
+
+  /** Returns why there is no memory for the offsets of a request; NONE if there is. */
+  private WireError admit(
+      String groupId, List<GroupCommand.OffsetToCommit> offsets, Optional<ProducerRef> producer) {
+    // The request has the group id once, but each record repeats it.
+    if (ConsumerSize.ofKey(groupId) * offsets.size() > MAX_KEY_BYTES) {
+      return WireError.INVALID_COMMIT_OFFSET_SIZE;
+    }
+    List<GroupCommand.OffsetToCommit> valid = offsets.stream().filter(o -> !isTooLong(o)).toList();
+    return table.admission().admitOffsets(groupId, valid, producer)
+        ? WireError.NONE
+        : WireError.POLICY_VIOLATION;
   }
 
   private void store(
@@ -87,9 +114,8 @@ final class Offsets {
       Consumer<GroupCommand.OffsetToCommit> store,
       GroupDecisionBuilder decision) {
     var errors = new ArrayList<WireError>();
-    int maxChars = Math.min(RecordCodec.MAX_TEXT_CHARS, settings.maxOffsetMetadataChars());
     for (GroupCommand.OffsetToCommit offset : offsets) {
-      boolean tooLong = offset.metadata().length() > maxChars;
+      boolean tooLong = isTooLong(offset);
       if (refusal == WireError.NONE && !tooLong) {
         store.accept(offset);
       }
@@ -165,7 +191,7 @@ final class Offsets {
    * group by its commit: a consumer that assigns partitions to itself, or an administrator.
    */
   private WireError refusalOfNew(String groupId, int generation, WireError unknown) {
-    if (groupId.length() > RecordCodec.MAX_TEXT_CHARS) {
+    if (!RecordWriter.fits(groupId)) {
       return WireError.INVALID_GROUP_ID;
     }
     if (generation >= 0) {

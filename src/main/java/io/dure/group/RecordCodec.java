@@ -28,12 +28,6 @@ import java.util.Optional;
  * all of Kafka's versions. A null value (a tombstone) deletes.
  */
 public final class RecordCodec {
-  /**
-   * A string of this length fits into a record, whatever its characters: a UTF-8 character takes up
-   * to 3 bytes per {@code char}.
-   */
-  static final int MAX_TEXT_CHARS = Short.MAX_VALUE / 3;
-
   private static final short OFFSET_KEY_OLD = 0;
   private static final short OFFSET_KEY = 1;
   private static final short GROUP_KEY = 2;

@@ -13,6 +13,10 @@ import io.dure.base.TopicId;
  */
 public record StoredOffset(
     long offset, int leaderEpoch, String metadata, long commitMs, long expireMs, TopicId topicId) {
+  public StoredOffset {
+    // Most offsets have no metadata, and share one empty string.
+    metadata = metadata.isEmpty() ? "" : metadata;
+  }
 
   /**
    * Returns whether the offset was committed for the topic with this id. An unknown id on either

@@ -83,11 +83,12 @@ final class SyncGroupRules {
 
   /**
    * Stores the leader's assignments and answers all waiting SyncGroup requests. Assignments too
-   * large for a record are refused, and the group rebalances.
+   * large for a record or for the memory are refused, and the group rebalances.
    */
   private void settle(Group group, Map<String, Blob> assignments, GroupDecisionBuilder decision) {
     GroupRecord.GroupStored record = group.settled(assignments, decision.wallMs());
-    if (sizeBytes(record) > settings.maxGroupRecordBytes()) {
+    if (sizeBytes(record) > settings.maxGroupRecordBytes()
+        || !table.admission().admitAssignments(group, record)) {
       rebalance.refuseSyncs(group, WireError.POLICY_VIOLATION, decision);
       rebalance.onChange(group, decision);
       return;

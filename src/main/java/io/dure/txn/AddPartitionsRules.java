@@ -39,7 +39,7 @@ final class AddPartitionsRules {
     }
     Set<NamedPartition> all = new HashSet<>(current.partitions());
     all.addAll(add.partitions());
-    if (all.size() > settings.maxPartitions()) {
+    if (all.size() > settings.maxPartitions() || !turn.admit(add.transactionalId(), all)) {
       // Older clients do not know TRANSACTION_ABORTABLE, after which a client aborts and continues.
       return answered(
           add.partitions(),

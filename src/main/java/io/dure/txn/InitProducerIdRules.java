@@ -2,6 +2,7 @@ package io.dure.txn;
 
 import io.dure.wire.WireError;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The rules of InitProducerId: a producer gets its id and epoch and fences the previous user of the
@@ -34,7 +35,7 @@ final class InitProducerIdRules {
   }
 
   private TxnRuleResult first(TxnCommand.Init init, TxnDecisionBuilder turn) {
-    if (turn.ids() >= settings.maxIds()) {
+    if (turn.ids() >= settings.maxIds() || !turn.admit(init.transactionalId(), Set.of())) {
       return refused(WireError.POLICY_VIOLATION);
     }
     if (init.freshId().isEmpty()) {

@@ -1,6 +1,7 @@
 package io.dure.txn;
 
 import io.dure.base.Check;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -137,7 +138,12 @@ public record Transaction(
 
   Transaction joinedBy(Set<NamedPartition> added, short version, long wallMs) {
     var all = new HashSet<>(partitions);
-    all.addAll(added);
+    // Partitions of one topic share its name, although each may come in a request of its own.
+    var names = new HashMap<String, String>();
+    partitions.forEach(each -> names.putIfAbsent(each.topic(), each.topic()));
+    for (NamedPartition each : added) {
+      all.add(new NamedPartition(names.computeIfAbsent(each.topic(), t -> t), each.partition()));
+    }
     return new Transaction(
         producerId,
         producerId,

@@ -1,9 +1,11 @@
 package io.dure.txn;
 
+import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Builds one {@link TxnDecision}, and applies its records as they are added. */
 final class TxnDecisionBuilder {
@@ -28,6 +30,18 @@ final class TxnDecisionBuilder {
 
   Optional<Transaction> find(String transactionalId) {
     return table.find(transactionalId);
+  }
+
+  /**
+   * Returns whether there is memory for the id with these partitions in its transaction, and counts
+   * a rejection if not.
+   */
+  boolean admit(String transactionalId, Set<NamedPartition> partitions) {
+    MemoryAllowance memory = table.memory();
+    long bytes = TxnSize.of(transactionalId, partitions);
+    return memory.admit(
+        find(transactionalId).isEmpty() ? MemoryAllowance.Growth.NEW : memory.stepOf(bytes),
+        bytes - table.sizeBytes(transactionalId));
   }
 
   int ids() {

@@ -1,5 +1,6 @@
 package io.dure.txn;
 
+import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.wire.WireError;
 import java.util.Optional;
@@ -18,13 +19,19 @@ import java.util.Optional;
  */
 public final class TxnShard {
   private final TxnSettings settings;
-  private final TxnTable table = new TxnTable();
+  private final TxnTable table;
   private final DelayedTxnRequests delayedTxnRequests = new DelayedTxnRequests();
   private final InitProducerIdRules initProducerIdRules;
   private final AddPartitionsRules addPartitionsRules;
   private long nextExpiryMs = Long.MAX_VALUE;
 
+  /** Creates a shard without a limit on its memory. */
   public TxnShard(TxnSettings settings) {
+    this(settings, MemoryAllowance.unlimited());
+  }
+
+  public TxnShard(TxnSettings settings, MemoryAllowance memory) {
+    this.table = new TxnTable(memory);
     this.settings = settings;
     this.initProducerIdRules = new InitProducerIdRules(settings);
     this.addPartitionsRules = new AddPartitionsRules(settings);
@@ -44,6 +51,7 @@ public final class TxnShard {
    */
   public TxnDecision resume(Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
+    table.memory().markLoaded();
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
     table.startTimeouts(now);
     for (TxnAnswer.Entry each : table.all()) {

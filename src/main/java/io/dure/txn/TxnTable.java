@@ -1,5 +1,6 @@
 package io.dure.txn;
 
+import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +26,21 @@ final class TxnTable {
   private final NavigableSet<Alarm> alarmsInOrder =
       new TreeSet<>(Comparator.comparingLong(Alarm::atMs).thenComparing(Alarm::transactionalId));
 
+  private final MemoryAllowance memory;
+
+  TxnTable(MemoryAllowance memory) {
+    this.memory = memory;
+  }
+
+  MemoryAllowance memory() {
+    return memory;
+  }
+
+  /** The estimated heap of a transactional id; 0 if it does not exist. */
+  long sizeBytes(String transactionalId) {
+    return find(transactionalId).map(t -> TxnSize.of(transactionalId, t.partitions())).orElse(0L);
+  }
+
   Optional<Transaction> find(String transactionalId) {
     return Optional.ofNullable(transactions.get(transactionalId));
   }
@@ -44,10 +60,12 @@ final class TxnTable {
    * replay.
    */
   void apply(TxnRecord record) {
+    long beforeBytes = sizeBytes(record.transactionalId());
     switch (record) {
       case TxnRecord.Stored(String id, Transaction now) -> transactions.put(id, now);
       case TxnRecord.Forgotten(String id) -> transactions.remove(id);
     }
+    memory.add(sizeBytes(record.transactionalId()) - beforeBytes);
   }
 
   /** As {@link #apply(TxnRecord)}, for a record that has just been decided. */

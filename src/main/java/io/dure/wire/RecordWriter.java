@@ -33,6 +33,12 @@ public final class RecordWriter {
     return int64(value.getMostSignificantBits()).int64(value.getLeastSignificantBits());
   }
 
+  /** Returns whether {@link #string} can write the text. */
+  public static boolean fits(String text) {
+    return text.length() <= Short.MAX_VALUE / 3
+        || text.getBytes(StandardCharsets.UTF_8).length <= Short.MAX_VALUE;
+  }
+
   /** Writes a text of at most 32767 bytes of UTF-8, which is also the limit of a request. */
   public RecordWriter string(String value) {
     byte[] bytes = value.getBytes(StandardCharsets.UTF_8);

@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.TopicId;
 import io.dure.broker.forward.ControllerForwarder;
 import io.dure.broker.forward.ForwardingHandler;
@@ -24,6 +25,7 @@ import io.dure.controller.CommandResult.Result;
 import io.dure.controller.CommandResult.TopicCreation;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicSettings;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -355,7 +357,14 @@ class ControllerApisTest {
             return cluster.wallMs();
           }
         };
-    return new InitProducerIdHandler(new TxnShards(cluster, TxnSettings.DEFAULTS, ids, clock), ids);
+    return new InitProducerIdHandler(
+        new TxnShards(
+            cluster,
+            TxnSettings.DEFAULTS,
+            ids,
+            new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+            clock),
+        ids);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.group.ConsumerGroupDescribeHandler;
@@ -28,6 +29,7 @@ import io.dure.broker.topic.TopicCreation;
 import io.dure.group.GroupSettings;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.Apis;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -79,7 +81,12 @@ class GroupHandlersTest {
   private static final String GROUP = "g";
   private final FakeCluster cluster = new FakeCluster();
   private final FakeLoop loop = cluster.loop;
-  private final GroupShards groups = new GroupShards(cluster, GroupSettings.DEFAULTS, clock());
+  private final GroupShards groups =
+      new GroupShards(
+          cluster,
+          GroupSettings.DEFAULTS,
+          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          clock());
   private final FindCoordinatorHandler find =
       new FindCoordinatorHandler(
           cluster, new TopicCreation(cluster, BrokerSettings.DEFAULT, new FakeRng()));

@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.CoordinatorReply;
@@ -21,6 +22,7 @@ import io.dure.group.Protocol;
 import io.dure.log.format.BatchFormat;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.host.PeerComparedClock;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
@@ -47,7 +49,12 @@ class GroupHostingTest {
   private final TopicId read = cluster.topic("t", 1);
   private final PartitionId partition = new PartitionId(offsets, 0);
   private final FakeOffsetsLog log = new FakeOffsetsLog(loop);
-  private final GroupShards groups = new GroupShards(cluster, GroupSettings.DEFAULTS, clock());
+  private final GroupShards groups =
+      new GroupShards(
+          cluster,
+          GroupSettings.DEFAULTS,
+          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          clock());
 
   private long wallAheadMs;
 
@@ -289,7 +296,12 @@ class GroupHostingTest {
   void groupsAreSpreadByKafkasHash() {
     var many = new FakeCluster();
     many.topic(InternalTopics.OFFSETS, 50);
-    var spread = new GroupShards(many, GroupSettings.DEFAULTS, clock());
+    var spread =
+        new GroupShards(
+            many,
+            GroupSettings.DEFAULTS,
+            new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+            clock());
 
     assertThat(spread.coordinatorOf("").orElseThrow().index()).isEqualTo(0);
     assertThat(spread.coordinatorOf("my-group").orElseThrow().index())

@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.request.BrokerSettings;
@@ -16,6 +17,7 @@ import io.dure.broker.txn.DescribeTransactionsHandler;
 import io.dure.broker.txn.ListTransactionsHandler;
 import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.TxnShards;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.ProducerRef;
 import io.dure.txn.TxnAnswer;
@@ -56,7 +58,12 @@ class TxnHandlersTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakeLoop loop = cluster.loop;
   private final TxnShards transactions =
-      new TxnShards(cluster, TxnSettings.DEFAULTS, new ProducerIds(cluster, loop), clock());
+      new TxnShards(
+          cluster,
+          TxnSettings.DEFAULTS,
+          new ProducerIds(cluster, loop),
+          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          clock());
 
   private Clock clock() {
     return new Clock() {

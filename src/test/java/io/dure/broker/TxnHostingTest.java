@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
@@ -12,6 +13,7 @@ import io.dure.broker.txn.ProducerIds;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersMapper;
 import io.dure.runtime.host.PeerComparedClock;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.ProducerRef;
 import io.dure.txn.Transaction;
@@ -49,7 +51,12 @@ class TxnHostingTest {
   private final PartitionId partition =
       new PartitionId(cluster.topic(InternalTopics.TRANSACTIONS, 1), 0);
   private final TxnShards transactions =
-      new TxnShards(cluster, TxnSettings.DEFAULTS, new ProducerIds(cluster, loop), clock());
+      new TxnShards(
+          cluster,
+          TxnSettings.DEFAULTS,
+          new ProducerIds(cluster, loop),
+          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          clock());
 
   /** Of the requests for markers that were sent, what to call when they are written. */
   private final List<Runnable> markers = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.TransactionVerifier;
@@ -15,6 +16,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.group.GroupSettings;
 import io.dure.log.format.TxnMarker;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
@@ -74,7 +76,12 @@ class TxnOffsetCommitHandlerTest {
 
   private final FakeCluster cluster = new FakeCluster();
   private final FakeLoop loop = cluster.loop;
-  private final GroupShards groups = new GroupShards(cluster, GroupSettings.DEFAULTS, clock());
+  private final GroupShards groups =
+      new GroupShards(
+          cluster,
+          GroupSettings.DEFAULTS,
+          new MemoryAccounts(MemoryBudget.ofHeap(1L << 30)),
+          clock());
   private final FakeGate gate = new FakeGate();
   private final TxnOffsetCommitHandler commit = new TxnOffsetCommitHandler(cluster, groups, gate);
   private final OffsetFetchHandler fetch = new OffsetFetchHandler(cluster, groups);

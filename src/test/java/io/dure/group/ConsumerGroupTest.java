@@ -385,7 +385,8 @@ class ConsumerGroupTest {
 
   @Test
   void patternsAreTakenInRe2SyntaxAndWithinBounds() {
-    for (String bad : List.of("(", "a{1001}", "(?=a)", "((a{100}){100}){100}", "x".repeat(1_001))) {
+    for (String bad :
+        List.of("(", "a{1001}", "(?=a)", "((a{100}){100}){100}", "x".repeat(10_001))) {
       assertThat(matching("a", bad).error())
           .as(bad)
           .isEqualTo(WireError.INVALID_REGULAR_EXPRESSION);

@@ -211,7 +211,7 @@ class OffsetsTest {
 
   @Test
   void textsThatNoRecordCouldHoldAreRefused() {
-    String tooLong = "\ufffd".repeat(RecordCodec.MAX_TEXT_CHARS + 1);
+    String tooLong = "\ufffd".repeat(Short.MAX_VALUE / 3 + 1);
     var command =
         new GroupCommand.CommitOffsets(
             tooLong,

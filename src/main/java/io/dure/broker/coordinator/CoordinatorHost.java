@@ -2,6 +2,7 @@ package io.dure.broker.coordinator;
 
 import io.dure.base.Check;
 import io.dure.base.Clock;
+import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
@@ -69,9 +70,14 @@ public final class CoordinatorHost<C, A> {
    * @param tell submits a command of the coordinator itself, which gets no answer. Call it on the
    *     partition's event loop. Commands are dropped during the replay, and after it, as another
    *     core then has the state
+   * @param memory limits and counts the core's state
    */
   public record CoordinatorContext<C>(
-      PartitionId partition, int epoch, LedPartition log, Consumer<C> tell) {}
+      PartitionId partition,
+      int epoch,
+      LedPartition log,
+      Consumer<C> tell,
+      MemoryAllowance memory) {}
 
   private enum Phase {
     LOADING,
@@ -90,6 +96,7 @@ public final class CoordinatorHost<C, A> {
   private final CoreFactory<C, A> cores;
   private final Clock clock;
   private final Cluster cluster;
+  private final CoordinatorMemory memory;
   private final Map<Long, Waiter<A>> waiters = new HashMap<>();
   private final ArrayDeque<Held> held = new ArrayDeque<>();
 
@@ -116,13 +123,15 @@ public final class CoordinatorHost<C, A> {
       LedPartition log,
       CoreFactory<C, A> cores,
       Clock clock,
-      Cluster cluster) {
+      Cluster cluster,
+      CoordinatorMemory memory) {
     this.partition = partition;
     this.log = log;
     this.epoch = epoch;
     this.cores = cores;
     this.clock = clock;
     this.cluster = cluster;
+    this.memory = memory;
     this.core = makeCore();
   }
 
@@ -140,7 +149,8 @@ public final class CoordinatorHost<C, A> {
             tell(command);
           }
         };
-    return cores.make(new CoordinatorContext<>(partition, epoch, log, tell));
+    return cores.make(
+        new CoordinatorContext<>(partition, epoch, log, tell, memory.renew(cluster.image())));
   }
 
   private void load(long pauseMs) {
@@ -358,6 +368,7 @@ public final class CoordinatorHost<C, A> {
   }
 
   void tick() {
+    memory.report(cluster.image());
     switch (phase) {
       case CLOSED -> {}
       case LOADING -> {
@@ -506,6 +517,7 @@ public final class CoordinatorHost<C, A> {
 
   void close() {
     phase = Phase.CLOSED;
+    memory.release();
     life++;
     failAll(WireError.NOT_COORDINATOR);
   }

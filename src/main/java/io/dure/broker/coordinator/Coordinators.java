@@ -7,6 +7,7 @@ import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.partition.Partitions;
 import io.dure.wire.WireError;
 import java.util.Map;
@@ -27,17 +28,24 @@ public final class Coordinators<C, A> implements Partitions.LeadershipListener {
   private final String topic;
   private final Cluster cluster;
   private final Clock clock;
+  private final ShareReporter share;
   private final CoordinatorHost.CoreFactory<C, A> cores;
   private final Map<Integer, CoordinatorHost<C, A>> hosts = new ConcurrentHashMap<>();
 
   /**
    * @param topic internal topic that stores their state
+   * @param share the memory of all partitions of that topic together
    */
   public Coordinators(
-      String topic, Cluster cluster, Clock clock, CoordinatorHost.CoreFactory<C, A> cores) {
+      String topic,
+      Cluster cluster,
+      Clock clock,
+      ShareReporter share,
+      CoordinatorHost.CoreFactory<C, A> cores) {
     this.topic = topic;
     this.cluster = cluster;
     this.clock = clock;
+    this.share = share;
     this.cores = cores;
   }
 
@@ -127,7 +135,8 @@ public final class Coordinators<C, A> implements Partitions.LeadershipListener {
 
   @Override
   public void opened(PartitionId partition, int epoch, Partitions.LedPartition log) {
-    var host = new CoordinatorHost<>(partition, epoch, log, cores, clock, cluster);
+    var memory = new CoordinatorMemory(share, topic, partition);
+    var host = new CoordinatorHost<>(partition, epoch, log, cores, clock, cluster, memory);
     hosts.put(partition.index(), host);
     host.start();
   }

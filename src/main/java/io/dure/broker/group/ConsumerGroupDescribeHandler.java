@@ -102,7 +102,7 @@ public final class ConsumerGroupDescribeHandler
     if (described.error() != WireError.NONE) {
       return new DescribedGroup()
           .setErrorCode(described.error().code())
-          .setErrorMessage(described.reason());
+          .setErrorMessage(GroupResponses.message(described.reason()));
     }
     if (!allTopicsAreVisible(described, context.access())) {
       return new DescribedGroup()

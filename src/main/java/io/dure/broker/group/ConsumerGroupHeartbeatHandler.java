@@ -152,7 +152,8 @@ public final class ConsumerGroupHeartbeatHandler
     if (answer.error() != WireError.NONE) {
       return response
           .setErrorCode(answer.error().code())
-          .setErrorMessage(answer.reason().isEmpty() ? null : answer.reason());
+          .setErrorMessage(
+              answer.reason().isEmpty() ? null : GroupResponses.message(answer.reason()));
     }
     return response
         .setMemberId(answer.memberId())

@@ -69,11 +69,12 @@ public final class DeleteGroupsHandler
     var result = new DeletableGroupResult().setGroupId(groupId).setErrorCode(error.code());
     if (error != WireError.NONE && version >= FIRST_WITH_A_MESSAGE) {
       result.setErrorMessage(
-          switch (error) {
-            case NON_EMPTY_GROUP -> "group " + groupId + " has members; stop them first";
-            case GROUP_ID_NOT_FOUND -> "there is no group " + groupId;
-            default -> "the coordinator of group " + groupId + " is not available; try again";
-          });
+          GroupResponses.message(
+              switch (error) {
+                case NON_EMPTY_GROUP -> "group " + groupId + " has members; stop them first";
+                case GROUP_ID_NOT_FOUND -> "there is no group " + groupId;
+                default -> "the coordinator of group " + groupId + " is not available; try again";
+              }));
     }
     return result;
   }

@@ -76,7 +76,9 @@ public final class DescribeGroupsHandler
             .setProtocolType(described.protocolType())
             .setProtocolData(described.protocol());
     if (described.error() != WireError.NONE && version >= FIRST_THAT_KNOWS_NOT_FOUND) {
-      group.setErrorCode(described.error().code()).setErrorMessage(described.reason());
+      group
+          .setErrorCode(described.error().code())
+          .setErrorMessage(GroupResponses.message(described.reason()));
     }
     described
         .members()

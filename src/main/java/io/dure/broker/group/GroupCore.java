@@ -1,6 +1,7 @@
 package io.dure.broker.group;
 
 import io.dure.base.Identity;
+import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.broker.coordinator.CoordinatorCore;
@@ -48,8 +49,8 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   private long nextTopicsCheckMs;
   private ClusterImage topicsSeen = ClusterImage.EMPTY;
 
-  GroupCore(GroupSettings settings, NodeId self) {
-    this.shard = new GroupShard(settings, self);
+  GroupCore(GroupSettings settings, NodeId self, MemoryAllowance memory) {
+    this.shard = new GroupShard(settings, self, memory);
   }
 
   @Override

@@ -9,7 +9,18 @@ import java.util.function.Function;
 
 /** Code shared by the handlers of group APIs. */
 final class GroupResponses {
+  /** So many characters fit into a string of a response, whatever they are. */
+  private static final int MAX_MESSAGE_CHARS = Short.MAX_VALUE / 3;
+
   private GroupResponses() {}
+
+  /** Shortens an error message that quotes ids which may fill a whole string themselves. */
+  static String message(String text) {
+    int half = MAX_MESSAGE_CHARS / 2 - 2;
+    return text.length() <= MAX_MESSAGE_CHARS
+        ? text
+        : text.substring(0, half) + "..." + text.substring(text.length() - half);
+  }
 
   static MemberRef member(String memberId, String instanceId) {
     return new MemberRef(memberId, Optional.ofNullable(instanceId));

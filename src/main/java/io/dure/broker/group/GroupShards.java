@@ -1,6 +1,7 @@
 package io.dure.broker.group;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryShare;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.Coordinators;
@@ -12,6 +13,8 @@ import io.dure.group.GroupCommand;
 import io.dure.group.GroupSettings;
 import io.dure.log.format.TxnMarker;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.partition.Partitions;
 import java.util.Optional;
 import java.util.Set;
@@ -22,12 +25,21 @@ import java.util.function.Consumer;
  * this node leads. Callable from any thread.
  */
 public final class GroupShards implements Partitions.LeadershipListener {
+  private static final String ADVICE =
+      "Each partition has an equal part of the share. New groups are rejected with"
+          + " POLICY_VIOLATION, and then additional offsets, members and assigned partitions."
+          + " Delete unused groups (dure group delete), or give all brokers a larger heap.";
+
   private final Coordinators<GroupCommand<?>, GroupAnswer> coordinators;
 
-  public GroupShards(Cluster cluster, GroupSettings settings, Clock clock) {
+  public GroupShards(Cluster cluster, GroupSettings settings, MemoryAccounts memory, Clock clock) {
     this.coordinators =
         new Coordinators<>(
-            InternalTopics.OFFSETS, cluster, clock, _ -> new GroupCore(settings, cluster.self()));
+            InternalTopics.OFFSETS,
+            cluster,
+            clock,
+            new ShareReporter(memory, MemoryShare.GROUPS, clock, ADVICE),
+            context -> new GroupCore(settings, cluster.self(), context.memory()));
   }
 
   /**

@@ -31,7 +31,7 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
       TxnSettings settings,
       Cluster cluster,
       CoordinatorHost.CoordinatorContext<TxnCommand> context) {
-    this.shard = new TxnShard(settings);
+    this.shard = new TxnShard(settings, context.memory());
     this.courier =
         new TxnMarkerSender(cluster, context.epoch(), context.log().loop(), context.tell());
   }

@@ -1,12 +1,15 @@
 package io.dure.broker.txn;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryShare;
 import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.partition.Partitions;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
@@ -23,16 +26,24 @@ import java.util.function.Function;
  * that this node leads. Callable from any thread.
  */
 public final class TxnShards implements Partitions.LeadershipListener {
+  private static final String ADVICE =
+      "Each partition has an equal part of the share. New transactional ids are rejected with"
+          + " POLICY_VIOLATION, and then additional partitions of transactions. Reuse"
+          + " transactional ids, lower transactional.id.expiration.ms, or give all brokers a"
+          + " larger heap.";
+
   private final Coordinators<TxnCommand, TxnAnswer> coordinators;
   private final ProducerIds ids;
 
-  public TxnShards(Cluster cluster, TxnSettings settings, ProducerIds ids, Clock clock) {
+  public TxnShards(
+      Cluster cluster, TxnSettings settings, ProducerIds ids, MemoryAccounts memory, Clock clock) {
     this.ids = ids;
     this.coordinators =
         new Coordinators<>(
             InternalTopics.TRANSACTIONS,
             cluster,
             clock,
+            new ShareReporter(memory, MemoryShare.TRANSACTIONS, clock, ADVICE),
             context -> new TxnCore(settings, cluster, context));
   }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group of the new protocol (KIP-848). Confined to its shard. Records change it through {@link
@@ -32,6 +33,11 @@ public final class ConsumerGroup {
   private final Deadlines deadlines = new Deadlines();
   private final ReportedOwnership reportedOwnership = new ReportedOwnership();
   private final PatternRights patternRights = new PatternRights();
+  private final Map<String, PatternScan> scans = new TreeMap<>();
+  private Map<TopicId, Integer> targetPartitions = Map.of();
+  private long subscriptionBytes;
+  private long targetBytes;
+  private long heldBytes;
   private int epoch;
   private int targetEpoch;
   private long metadataHash;
@@ -59,16 +65,25 @@ public final class ConsumerGroup {
       }
       case ConsumerRecord.MemberStored r -> put(memberOrNew(r.memberId()).with(r.terms()));
       case ConsumerRecord.MemberForgotten r -> remove(r.memberId());
-      case ConsumerRecord.TargetEpochStored r -> targetEpoch = r.epoch();
-      case ConsumerRecord.TargetStored r -> target.put(r.memberId(), r.partitions());
-      case ConsumerRecord.TargetForgotten r -> target.remove(r.memberId());
+      case ConsumerRecord.TargetEpochStored r -> {
+        targetEpoch = r.epoch();
+        targetPartitions = countTargetPartitions();
+      }
+      case ConsumerRecord.TargetStored r ->
+          targetBytes +=
+              bytesOf(r.partitions()) - bytesOf(target.put(r.memberId(), r.partitions()));
+      case ConsumerRecord.TargetForgotten r -> targetBytes -= bytesOf(target.remove(r.memberId()));
       // In a compacted log a member's assignment may come before its subscription.
       case ConsumerRecord.HoldingStored r ->
           put(memberOrNew(r.memberId()).with(r.memberAssignment()));
       case ConsumerRecord.HoldingForgotten r ->
           member(r.memberId()).ifPresent(m -> put(m.with(MemberAssignment.NEW)));
-      case ConsumerRecord.RegexStored r -> patterns.put(r.regex(), r.topics());
-      case ConsumerRecord.RegexForgotten r -> patterns.remove(r.regex());
+      case ConsumerRecord.RegexStored r ->
+          subscriptionBytes +=
+              bytesOf(r.regex(), r.topics())
+                  - bytesOf(r.regex(), patterns.put(r.regex(), r.topics()));
+      case ConsumerRecord.RegexForgotten r ->
+          subscriptionBytes -= bytesOf(r.regex(), patterns.remove(r.regex()));
       case ConsumerRecord.EpochForgotten _ -> epoch = 0;
       case ConsumerRecord.TargetEpochForgotten _ -> targetEpoch = 0;
     }
@@ -82,8 +97,12 @@ public final class ConsumerGroup {
 
   private void put(ConsumerMember member) {
     member(member.id())
-        .ifPresent(before -> releasePartitions(before.id(), before.memberAssignment().held()));
-    members.put(member.id(), member);
+        .ifPresent(before -> {
+          releasePartitions(before.id(), before.memberAssignment().held());
+          before.instanceId().ifPresent(name -> staticIds.remove(name, before.id()));
+        });
+    count(members.put(member.id(), member), -1);
+    count(member, 1);
     member.instanceId().ifPresent(name -> staticIds.put(name, member.id()));
     member
         .memberAssignment()
@@ -102,6 +121,26 @@ public final class ConsumerGroup {
         });
   }
 
+  private void count(@Nullable ConsumerMember member, int sign) {
+    if (member != null) {
+      subscriptionBytes += sign * ConsumerSize.ofMember(id, member.id(), member.terms());
+      heldBytes += sign * bytesOf(member.memberAssignment().held());
+    }
+  }
+
+  private static long bytesOf(@Nullable PartitionSet partitions) {
+    return partitions == null ? 0 : ConsumerSize.ofAssignment(partitions);
+  }
+
+  private static long bytesOf(String regex, @Nullable Set<String> topics) {
+    return topics == null ? 0 : ConsumerSize.ofPattern(regex, topics);
+  }
+
+  /** The estimated heap of the group. Partitions count from the moment they are in the target. */
+  public long sizeBytes() {
+    return ConsumerSize.GROUP_BYTES + subscriptionBytes + Math.max(targetBytes, heldBytes);
+  }
+
   private void releasePartitions(String memberId, PartitionSet held) {
     held.forEach((topic, partition) -> {
       Map<Integer, String> ofTopic = holders.getOrDefault(topic, Map.of());
@@ -117,6 +156,7 @@ public final class ConsumerGroup {
   private void remove(String memberId) {
     ConsumerMember member = members.remove(memberId);
     if (member != null) {
+      count(member, -1);
       releasePartitions(memberId, member.memberAssignment().held());
       member.instanceId().ifPresent(name -> staticIds.remove(name, memberId));
       deadlines.forget(memberId);
@@ -199,6 +239,22 @@ public final class ConsumerGroup {
 
   public PartitionSet targetOf(String memberId) {
     return target.getOrDefault(memberId, PartitionSet.NONE);
+  }
+
+  private Map<TopicId, Integer> countTargetPartitions() {
+    Map<TopicId, Integer> counts = new HashMap<>();
+    for (PartitionSet its : target.values()) {
+      its.topics().forEach(topic -> counts.merge(topic, its.endOf(topic), Math::max));
+    }
+    return Map.copyOf(counts);
+  }
+
+  /**
+   * The number of partitions of each topic in the last target assignment, including those of
+   * members that have left since.
+   */
+  Map<TopicId, Integer> targetPartitions() {
+    return targetPartitions;
   }
 
   Map<String, PartitionSet> targets() {
@@ -346,6 +402,11 @@ public final class ConsumerGroup {
 
   ReportedOwnership reports() {
     return reportedOwnership;
+  }
+
+  /** How far each pattern in use has been matched. */
+  Map<String, PatternScan> scans() {
+    return scans;
   }
 
   PatternRights patternRights() {

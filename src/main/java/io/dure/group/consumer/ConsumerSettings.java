@@ -49,7 +49,7 @@ public record ConsumerSettings(
           300,
           Integer.MAX_VALUE,
           List.of("uniform", "range"),
-          1_000,
+          10_000,
           0,
           MigrationPolicy.BIDIRECTIONAL,
           Bounds.NONE);

@@ -37,6 +37,27 @@ public record HeartbeatRequest(
     return memberEpoch == JOIN;
   }
 
+  /** The member's own id, or the one that it gets. */
+  String idOfMember() {
+    return memberId.isEmpty() ? freshId : memberId;
+  }
+
+  /** Returns the member's subscription after this request. */
+  MemberSubscription applyTo(MemberSubscription before) {
+    // A joining member sends all fields, so one that is missing is not wanted.
+    MemberSubscription base = joins() ? MemberSubscription.UNKNOWN : before;
+    return new MemberSubscription(
+        instanceId.or(base::instanceId),
+        rackId.or(base::rackId),
+        clientId,
+        clientHost,
+        rebalanceTimeoutMs == -1 ? before.rebalanceTimeoutMs() : rebalanceTimeoutMs,
+        topics.orElse(base.topics()),
+        regex.or(base::regex).filter(pattern -> !pattern.isEmpty()),
+        assignor.or(base::assignor),
+        Optional.empty());
+  }
+
   boolean leaves() {
     return memberEpoch < JOIN;
   }

@@ -1,5 +1,6 @@
 package io.dure.group.consumer;
 
+import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -25,23 +26,19 @@ public final class Heartbeats {
   /**
    * Returns the refusal of a request that is invalid for any group; empty if it is valid.
    *
-   * @param maxChars length of each text
    * @param maxSubscriptionBytes size of all topic names together, as they become one record
    */
   public static Optional<HeartbeatResponse> malformed(
-      HeartbeatRequest heartbeatRequest,
-      ConsumerSettings settings,
-      int maxChars,
-      int maxSubscriptionBytes) {
+      HeartbeatRequest heartbeatRequest, ConsumerSettings settings, int maxSubscriptionBytes) {
     Optional<String> complaint = complaint(heartbeatRequest);
     if (complaint.isPresent()) {
       return Optional.of(HeartbeatResponse.refused(WireError.INVALID_REQUEST, complaint.get()));
     }
-    if (texts(heartbeatRequest).anyMatch(text -> text.length() > maxChars)) {
+    if (texts(heartbeatRequest).anyMatch(text -> !RecordWriter.fits(text))) {
       return Optional.of(
           HeartbeatResponse.refused(
               WireError.INVALID_REQUEST,
-              "No text may be longer than " + maxChars + " characters."));
+              "No text may be longer than " + Short.MAX_VALUE + " bytes."));
     }
     if (subscriptionBytes(heartbeatRequest) > maxSubscriptionBytes) {
       return Optional.of(
@@ -140,10 +137,7 @@ public final class Heartbeats {
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    String memberId =
-        heartbeatRequest.memberId().isEmpty()
-            ? heartbeatRequest.freshId()
-            : heartbeatRequest.memberId();
+    String memberId = heartbeatRequest.idOfMember();
     takePlaceOfFormerSelf(group, heartbeatRequest, memberId, recordSink);
     MemberAssignment before =
         group.member(memberId).map(ConsumerMember::memberAssignment).orElse(MemberAssignment.NEW);
@@ -158,7 +152,7 @@ public final class Heartbeats {
             heartbeatRequest.owned(),
             () -> taken(group, current, heartbeatRequest, environment.topics()),
             recordSink);
-    heartbeatRequest.owned().ifPresent(owned -> group.reports().heard(memberId, owned));
+    heartbeatRequest.owned().ifPresent(owned -> group.reports().heard(member, owned));
     expect(group, member, environment, recordSink);
     if (group.isBehind(member) && !group.reports().knows(memberId)) {
       return HeartbeatResponse.refused(
@@ -317,21 +311,7 @@ public final class Heartbeats {
       RecordSink recordSink) {
     Optional<ConsumerMember> known = group.member(memberId);
     MemberSubscription before = known.map(ConsumerMember::terms).orElse(MemberSubscription.UNKNOWN);
-    // A joining member sends all fields, so one that is missing is not wanted.
-    MemberSubscription base = heartbeatRequest.joins() ? MemberSubscription.UNKNOWN : before;
-    var terms =
-        new MemberSubscription(
-            heartbeatRequest.instanceId().or(base::instanceId),
-            heartbeatRequest.rackId().or(base::rackId),
-            heartbeatRequest.clientId(),
-            heartbeatRequest.clientHost(),
-            heartbeatRequest.rebalanceTimeoutMs() == -1
-                ? before.rebalanceTimeoutMs()
-                : heartbeatRequest.rebalanceTimeoutMs(),
-            heartbeatRequest.topics().orElse(base.topics()),
-            heartbeatRequest.regex().or(base::regex).filter(regex -> !regex.isEmpty()),
-            heartbeatRequest.assignor().or(base::assignor),
-            Optional.empty());
+    MemberSubscription terms = heartbeatRequest.applyTo(before);
     if (!terms.regex().equals(before.regex())) {
       group.patternRights().forget(memberId);
     }

@@ -133,7 +133,11 @@ public final class MemberRemovals {
     for (ConsumerMember member : group.members()) {
       Heartbeats.expect(group, member, environment, recordSink);
     }
-    TargetAssignments.onTopics(group, environment, recordSink);
+    if (environment.refresh().hasCredit()) {
+      TargetAssignments.onTopics(group, environment, recordSink);
+    } else {
+      environment.refresh().add(group.id());
+    }
     TargetAssignments.assignIfDue(group, environment, recordSink);
   }
 }

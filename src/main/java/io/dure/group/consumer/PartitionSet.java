@@ -91,6 +91,17 @@ public final class PartitionSet {
     return topics.values().stream().mapToInt(BitSet::cardinality).sum();
   }
 
+  /** The size of the bitmaps, which grows with the highest partition of each topic. */
+  long bitmapBytes() {
+    return topics.values().stream().mapToLong(bits -> bits.length() / Byte.SIZE).sum();
+  }
+
+  /** The highest partition of the topic plus one; 0 if the set has none of the topic. */
+  int endOf(TopicId topic) {
+    BitSet bits = topics.get(topic);
+    return bits == null ? 0 : bits.length();
+  }
+
   public boolean overlaps(PartitionSet other) {
     for (Map.Entry<TopicId, BitSet> entry : topics.entrySet()) {
       BitSet its = other.topics.get(entry.getKey());

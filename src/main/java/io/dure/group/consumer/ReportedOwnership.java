@@ -14,8 +14,10 @@ import java.util.Map;
 final class ReportedOwnership {
   private final Map<String, PartitionSet> last = new HashMap<>();
 
-  void heard(String memberId, PartitionSet owned) {
-    last.put(memberId, owned);
+  /** Stores the report without partitions that the member does not hold, which bounds its size. */
+  void heard(ConsumerMember member, PartitionSet owned) {
+    PartitionSet held = member.memberAssignment().held();
+    last.put(member.id(), held.containsAll(owned) ? owned : owned.and(held));
   }
 
   boolean knows(String memberId) {

@@ -1,8 +1,6 @@
 package io.dure.group.consumer;
 
-import io.dure.base.LinearPattern;
 import io.dure.base.TopicId;
-import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
@@ -11,10 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /** Keeps a group's epoch and its target assignment up to date with its members and topics. */
 public final class TargetAssignments {
@@ -35,6 +30,9 @@ public final class TargetAssignments {
    */
   private static final int FIRST_EPOCH = 1;
 
+  /** The work to check one member or partition for changes; see {@link TopicRefresh}. */
+  private static final long HASH_WORK = 30;
+
   private TargetAssignments() {}
 
   /** Starts a new epoch if a new or changed subscription affects the assignment. */
@@ -45,7 +43,8 @@ public final class TargetAssignments {
       GroupEnvironment environment,
       RecordSink recordSink) {
     if (now.regex().isPresent() && !group.patterns().containsKey(now.regex().get())) {
-      match(group, now.regex().get(), environment, recordSink);
+      group.scans().remove(now.regex().get());
+      PatternMatches.update(group, now.regex().get(), environment, recordSink);
     }
     boolean dealtOtherwise =
         !group.topicsOf(now).equals(group.topicsOf(before))
@@ -79,18 +78,20 @@ public final class TargetAssignments {
   private static void startEpoch(
       ConsumerGroup group, int epoch, GroupEnvironment environment, RecordSink recordSink) {
     forgetUnusedPatterns(group, recordSink);
-    long hash = environment.topics().hash(group.subscribedTopics());
+    long hash = environment.topics().hash(AssignableTopics.of(group, environment).topics());
     long createdMs = group.createdMs() >= 0 ? group.createdMs() : recordSink.wallMs();
     recordSink.store(new ConsumerRecord.EpochStored(group.id(), epoch, hash, createdMs));
     group.restlessUntil(recordSink.nowMs() + RESTLESS_MS);
     assignIfDue(group, environment, recordSink);
   }
 
-  /** Matches all patterns again, and starts a new epoch if the subscribed topics have changed. */
+  /**
+   * Continues to match the patterns, and starts a new epoch if the subscribed topics have changed.
+   */
   public static void onTopics(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
     for (String regex : group.patternsInUse()) {
-      match(group, regex, environment, recordSink);
+      PatternMatches.update(group, regex, environment, recordSink);
     }
     startEpochIfTopicsChanged(group, environment, recordSink);
   }
@@ -98,47 +99,26 @@ public final class TargetAssignments {
   /** Matches a pattern by the rights of another member than before. */
   static void onRights(
       ConsumerGroup group, String regex, GroupEnvironment environment, RecordSink recordSink) {
-    match(group, regex, environment, recordSink);
+    group.scans().remove(regex);
+    PatternMatches.update(group, regex, environment, recordSink);
     startEpochIfTopicsChanged(group, environment, recordSink);
   }
 
   private static void startEpochIfTopicsChanged(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
-    if (!group.isEmpty()
-        && environment.topics().hash(group.subscribedTopics()) != group.metadataHash()) {
-      startEpoch(group, environment, recordSink);
-    }
-  }
-
-  /**
-   * Finds the topics that match a pattern, of those that its members may see. While it is not known
-   * which these are, the topics stay as they are.
-   */
-  private static void match(
-      ConsumerGroup group, String regex, GroupEnvironment environment, RecordSink recordSink) {
-    ClusterImage image = environment.topics().image();
-    Optional<TopicRights> rights = group.patternRights().of(regex);
-    if (rights.isEmpty() && image.acls().size() > 0) {
+    if (group.isEmpty()) {
       return;
     }
-    // Without any access list, all members may see the same.
-    Predicate<String> visible = rights.orElse(TopicRights.ALL).in(image);
-    LinearPattern pattern = LinearPattern.of(regex);
-    var matching = new TreeSet<String>();
-    for (TopicImage topic : environment.topics().all()) {
-      if (pattern.matches(topic.name()) && visible.test(topic.name())) {
-        matching.add(topic.name());
-      }
-    }
-    if (!matching.equals(group.patterns().get(regex))) {
-      recordSink.store(
-          new ConsumerRecord.RegexStored(
-              group.id(), regex, matching, environment.topics().imageEnd(), recordSink.wallMs()));
+    AssignableTopics assignable = AssignableTopics.of(group, environment);
+    environment.refresh().spend(HASH_WORK * (group.size() + (long) assignable.partitions()));
+    if (environment.topics().hash(assignable.topics()) != group.metadataHash()) {
+      startEpoch(group, environment, recordSink);
     }
   }
 
   private static void forgetUnusedPatterns(ConsumerGroup group, RecordSink recordSink) {
     Set<String> used = group.patternsInUse();
+    group.scans().keySet().retainAll(used);
     for (String regex : List.copyOf(group.patterns().keySet())) {
       if (!used.contains(regex)) {
         recordSink.store(new ConsumerRecord.RegexForgotten(group.id(), regex));
@@ -165,10 +145,17 @@ public final class TargetAssignments {
 
   private static void assign(
       ConsumerGroup group, GroupEnvironment environment, RecordSink recordSink) {
-    Map<TopicId, Assignor.Topic> topics = topics(group, environment.topics());
+    AssignableTopics assignable = AssignableTopics.of(group, environment);
+    if (!assignable.complete()) {
+      // The hash says what is assigned, so that a new epoch begins when there is memory again.
+      long hash = environment.topics().hash(assignable.topics());
+      recordSink.store(
+          new ConsumerRecord.EpochStored(group.id(), group.epoch(), hash, group.createdMs()));
+    }
+    Map<TopicId, Assignor.Topic> topics = topics(assignable, environment.topics());
     Map<String, PartitionSet> dealt =
         assignor(group, environment.settings())
-            .assign(readers(group, environment.topics()), topics);
+            .assign(readers(group, environment.topics(), topics.keySet()), topics);
     for (ConsumerMember member : group.members()) {
       PartitionSet now = dealt.getOrDefault(member.id(), PartitionSet.NONE);
       if (!group.targets().containsKey(member.id()) || !now.equals(group.targetOf(member.id()))) {
@@ -183,22 +170,20 @@ public final class TargetAssignments {
         recordSink.nowMs() + Math.max(restMs, environment.settings().assignmentIntervalMs()));
   }
 
-  private static Map<TopicId, Assignor.Topic> topics(ConsumerGroup group, Topics topics) {
+  private static Map<TopicId, Assignor.Topic> topics(AssignableTopics assignable, Topics topics) {
     var all = new LinkedHashMap<TopicId, Assignor.Topic>();
-    for (String name : group.subscribedTopics()) {
-      Optional<TopicImage> image = topics.named(name);
-      if (image.isPresent()) {
-        var racks = new ArrayList<Set<String>>();
-        for (PartitionImage partition : image.get().partitions()) {
-          racks.add(topics.racks(partition));
-        }
-        all.put(image.get().id(), new Assignor.Topic(image.get().id(), name, racks));
+    for (TopicImage topic : assignable.topics()) {
+      var racks = new ArrayList<Set<String>>();
+      for (PartitionImage partition : topic.partitions()) {
+        racks.add(topics.racks(partition));
       }
+      all.put(topic.id(), new Assignor.Topic(topic.id(), topic.name(), racks));
     }
     return all;
   }
 
-  private static List<Assignor.Reader> readers(ConsumerGroup group, Topics topics) {
+  private static List<Assignor.Reader> readers(
+      ConsumerGroup group, Topics topics, Set<TopicId> assignable) {
     var shared = new HashMap<Set<String>, Set<TopicId>>();
     var readers = new ArrayList<Assignor.Reader>();
     for (ConsumerMember member : group.members()) {
@@ -208,6 +193,7 @@ public final class TargetAssignments {
               names -> {
                 var found = new LinkedHashSet<TopicId>();
                 names.forEach(name -> topics.named(name).ifPresent(t -> found.add(t.id())));
+                found.retainAll(assignable);
                 return found;
               });
       readers.add(

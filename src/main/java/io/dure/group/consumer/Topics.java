@@ -1,5 +1,6 @@
 package io.dure.group.consumer;
 
+import io.dure.base.Identity;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.BrokerImage;
@@ -7,6 +8,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,6 +16,11 @@ import java.util.TreeSet;
 /** The cluster's topics, their partitions, and the racks of their replicas. */
 public final class Topics {
   private final ClusterImage image;
+
+  /** The last result of {@link #createdSince}, for which most groups ask. */
+  private Optional<Created> created = Optional.empty();
+
+  private record Created(ClusterImage since, List<TopicImage> topics) {}
 
   public Topics(ClusterImage image) {
     this.image = image;
@@ -46,6 +53,18 @@ public final class Topics {
     return image.topics();
   }
 
+  /** Returns the topics that an earlier image does not have. */
+  List<TopicImage> createdSince(ClusterImage earlier) {
+    if (created.isEmpty() || !Identity.same(created.get().since(), earlier)) {
+      List<TopicImage> topics =
+          image.changedSince(earlier).changedTopics().stream()
+              .filter(topic -> earlier.topic(topic.id()).isEmpty())
+              .toList();
+      created = Optional.of(new Created(earlier, topics));
+    }
+    return created.get().topics();
+  }
+
   long imageEnd() {
     return image.endOffset();
   }
@@ -68,14 +87,11 @@ public final class Topics {
    * more partitions, or is moved to other racks.
    */
   public long hash(Set<String> names) {
-    long hash = 0;
-    for (String name : names) {
-      Optional<TopicImage> topic = named(name);
-      if (topic.isPresent()) {
-        hash += mixed(hashOf(topic.get()));
-      }
-    }
-    return hash;
+    return hash(names.stream().flatMap(name -> named(name).stream()).toList());
+  }
+
+  long hash(List<TopicImage> topics) {
+    return topics.stream().mapToLong(topic -> mixed(hashOf(topic))).sum();
   }
 
   private long hashOf(TopicImage topic) {

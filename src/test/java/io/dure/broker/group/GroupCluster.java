@@ -54,6 +54,7 @@ final class GroupCluster {
         new GroupShards(
             new NodeCluster(id, sim.node(), clock, ClientAddresses.ONE_EACH),
             GroupSettings.DEFAULTS,
+            sim.node().memory(),
             clock);
     shards.put(id, hosted);
     led.put(id, new HashMap<>());

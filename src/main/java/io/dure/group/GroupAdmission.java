@@ -1,0 +1,98 @@
+package io.dure.group;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.base.MemoryAllowance.Growth;
+import io.dure.group.consumer.ConsumerGroup;
+import io.dure.group.consumer.ConsumerSize;
+import io.dure.group.consumer.HeartbeatRequest;
+import io.dure.group.consumer.Topics;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether the shard has memory for a request, before the request changes anything. A
+ * request that adds nothing is always admitted. Each rejection is counted.
+ */
+final class GroupAdmission {
+  /** The error message in responses that have one. */
+  static final String NO_MEMORY =
+      "The memory of the group coordinator is exhausted. Delete unused groups, or give all brokers"
+          + " a larger heap.";
+
+  private final GroupTable table;
+  private final MemoryAllowance memory;
+
+  GroupAdmission(GroupTable table, MemoryAllowance memory) {
+    this.table = table;
+    this.memory = memory;
+  }
+
+  /**
+   * Admits a commit of offsets.
+   *
+   * @param producer present if the offsets stay pending until its transaction ends
+   */
+  boolean admitOffsets(
+      String groupId, List<GroupCommand.OffsetToCommit> offsets, Optional<ProducerRef> producer) {
+    Optional<Group> group = table.find(groupId);
+    GroupOffsets stored = group.map(Group::offsets).orElseGet(() -> new GroupOffsets(groupId));
+    long lasting = stored.growth(offsets);
+    long pending = producer.map(p -> stored.pendingGrowth(p.id(), offsets)).orElse(0L);
+    if (group.isEmpty()) {
+      return memory.admit(Growth.NEW, GroupSize.ofGroup(groupId) + Math.max(lasting, pending));
+    }
+    return memory.admit(Growth.EXTENSION, lasting) && memory.admit(Growth.OPERATION, pending);
+  }
+
+  /**
+   * Admits a JoinGroup request.
+   *
+   * @param newId the id that a new member would get
+   */
+  boolean admitJoin(GroupCommand.Join join, String newId) {
+    MemberRef ref = join.member();
+    String id = ref.memberId().isEmpty() ? newId : ref.memberId();
+    long bytes =
+        GroupSize.ofMember(
+            id, ref.instanceId(), join.clientId(), join.clientHost(), join.protocols());
+    Optional<Group> found = table.find(join.groupId());
+    long membership = GroupSize.ofMembership(join.protocolType());
+    if (found.isEmpty()) {
+      return memory.admit(Growth.NEW, GroupSize.ofGroup(join.groupId()) + membership + bytes);
+    }
+    Group group = found.get();
+    Optional<Member> known =
+        group.member(ref.memberId()).or(() -> ref.instanceId().flatMap(group::staticMember));
+    if (known.isPresent()) {
+      return memory.admit(Growth.OPERATION, bytes - known.get().sizeBytes());
+    }
+    // A group that is still being created does not get the last reserve.
+    boolean established = group.generation() > 0 || !group.offsets().isEmpty();
+    return memory.admit(
+        established ? memory.stepOf(group.membershipBytes()) : Growth.EXTENSION,
+        bytes + (group.size() == 0 ? membership : 0));
+  }
+
+  /** Admits the assignments of a classic group's leader. */
+  boolean admitAssignments(Group group, GroupRecord.GroupStored record) {
+    long before = group.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
+    long after = record.members().stream().mapToLong(m -> m.assignment().sizeBytes()).sum();
+    return memory.admit(Growth.OPERATION, after - before);
+  }
+
+  /** Admits a heartbeat of the new protocol, which may add a member or change a subscription. */
+  boolean admitHeartbeat(HeartbeatRequest request, Topics topics) {
+    Optional<Group> group = table.find(request.groupId());
+    Optional<ConsumerGroup> consumer = group.flatMap(Group::consumer);
+    if (consumer.isPresent()) {
+      return ConsumerSize.admit(consumer.get(), request, memory);
+    }
+    if (request.memberEpoch() != 0) {
+      return true;
+    }
+    long bytes = ConsumerSize.ofFirstMember(request, topics);
+    return group.isPresent()
+        ? memory.admit(Growth.EXTENSION, bytes)
+        : memory.admit(Growth.NEW, GroupSize.ofGroup(request.groupId()) + bytes);
+  }
+}

@@ -1,0 +1,69 @@
+package io.dure.group;
+
+import io.dure.base.HeapSize;
+import io.dure.group.consumer.ConsumerSize;
+import java.util.List;
+import java.util.Optional;
+
+/** Estimates the heap that a group, its offsets and its classic members take. */
+final class GroupSize {
+  private static final int GROUP_BYTES = 256;
+
+  /** The tables of a group with members, its phase and its alarm. */
+  private static final int MEMBERSHIP_BYTES = 480;
+
+  private static final int MEMBER_BYTES = 232;
+  private static final int PROTOCOL_BYTES = 56;
+  private static final int PENDING_MEMBER_BYTES = 64;
+  private static final int TOPIC_BYTES = 72;
+  private static final int OFFSET_BYTES = 120;
+
+  /** The tables of one producer's pending offsets in a group. */
+  static final int TRANSACTION_BYTES = 400;
+
+  private GroupSize() {}
+
+  /** A group without members and offsets. */
+  static long ofGroup(String groupId) {
+    return GROUP_BYTES + HeapSize.of(groupId);
+  }
+
+  /** What a group takes in addition while it has classic members. */
+  static long ofMembership(String protocolType) {
+    return MEMBERSHIP_BYTES + HeapSize.of(protocolType);
+  }
+
+  /** A member without its assignment. */
+  static long ofMember(
+      String id,
+      Optional<String> instanceId,
+      String clientId,
+      String clientHost,
+      List<Protocol> protocols) {
+    long texts = HeapSize.of(id) + HeapSize.of(clientId) + HeapSize.of(clientHost);
+    return MEMBER_BYTES + texts + instanceId.map(HeapSize::of).orElse(0L) + ofProtocols(protocols);
+  }
+
+  static long ofProtocols(List<Protocol> protocols) {
+    long bytes = 0;
+    for (Protocol each : protocols) {
+      bytes += PROTOCOL_BYTES + HeapSize.of(each.name()) + each.metadata().sizeBytes();
+    }
+    return bytes;
+  }
+
+  static long ofPendingMember(String id) {
+    return PENDING_MEMBER_BYTES + HeapSize.of(id);
+  }
+
+  /** The table of one topic's offsets. */
+  static long ofTopic(String topic) {
+    return TOPIC_BYTES + HeapSize.of(topic);
+  }
+
+  static long ofOffset(String groupId, String metadata) {
+    return OFFSET_BYTES
+        + ConsumerSize.ofKey(groupId)
+        + (metadata.isEmpty() ? 0 : HeapSize.of(metadata));
+  }
+}

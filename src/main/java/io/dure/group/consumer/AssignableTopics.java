@@ -1,0 +1,54 @@
+package io.dure.group.consumer;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.base.TopicId;
+import io.dure.metadata.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The partitions that a group's target assignment may have: all of the subscribed topics, or only
+ * those of the current target if there is no memory for the others.
+ *
+ * @param topics sorted by name, each with the partitions to assign
+ * @param complete false if partitions were left out
+ */
+record AssignableTopics(List<TopicImage> topics, boolean complete) {
+  static AssignableTopics of(ConsumerGroup group, GroupEnvironment environment) {
+    Map<TopicId, Integer> assigned = group.targetPartitions();
+    List<TopicImage> all = new ArrayList<>();
+    group.subscribedTopics().forEach(name -> environment.topics().named(name).ifPresent(all::add));
+    long growth = 0;
+    for (TopicImage topic : all) {
+      int added = Math.max(topic.partitions().size() - assigned.getOrDefault(topic.id(), 0), 0);
+      growth += ConsumerSize.ofAssignment(Math.min(added, group.size()), added);
+    }
+    MemoryAllowance memory = environment.memory();
+    if (memory.fits(memory.stepOf(group.sizeBytes() + growth), growth)) {
+      return new AssignableTopics(all, true);
+    }
+    memory.countRejection();
+    environment.refresh().retryLater(group.id());
+    return new AssignableTopics(
+        all.stream()
+            .filter(topic -> assigned.containsKey(topic.id()))
+            .map(topic -> truncated(topic, assigned.getOrDefault(topic.id(), 0)))
+            .toList(),
+        false);
+  }
+
+  private static TopicImage truncated(TopicImage topic, int partitions) {
+    return new TopicImage(
+        topic.id(),
+        topic.name(),
+        topic.internal(),
+        topic.partitions().subList(0, Math.min(partitions, topic.partitions().size())),
+        topic.configs(),
+        topic.copiesByDefault());
+  }
+
+  int partitions() {
+    return topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
+  }
+}

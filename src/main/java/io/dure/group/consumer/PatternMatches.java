@@ -1,0 +1,64 @@
+package io.dure.group.consumer;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.metadata.ClusterImage;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Keeps the stored topics of a group's patterns up to date. */
+final class PatternMatches {
+  private PatternMatches() {}
+
+  /**
+   * Finds the topics that match a pattern, of those that its members may describe. While their
+   * permissions are unknown, the topics stay as they are. If the shard's credit of work does not
+   * suffice, the group is queued to continue later.
+   */
+  static void update(
+      ConsumerGroup group, String regex, GroupEnvironment environment, RecordSink recordSink) {
+    ClusterImage image = environment.topics().image();
+    Optional<TopicRights> rights = group.patternRights().of(regex);
+    if (rights.isEmpty() && image.acls().size() > 0) {
+      group.scans().remove(regex);
+      return;
+    }
+    // Without any ACL, all members may describe the same topics.
+    PatternScan scan =
+        group
+            .scans()
+            .computeIfAbsent(regex, _ -> new PatternScan(regex, rights.orElse(TopicRights.ALL)));
+    while (!scan.isUpToDate(image)) {
+      Set<String> before = group.patterns().getOrDefault(regex, Set.of());
+      Optional<Set<String>> found =
+          scan.advance(before, environment.topics(), environment.refresh());
+      if (found.isEmpty()) {
+        environment.refresh().add(group.id());
+        return;
+      }
+      long growth = ConsumerSize.ofNames(found.get()) - ConsumerSize.ofNames(before);
+      if (!environment.memory().admit(MemoryAllowance.Growth.EXTENSION, growth)) {
+        var kept = new TreeSet<>(before);
+        kept.retainAll(found.get());
+        store(group, regex, kept, environment, recordSink);
+        group.scans().remove(regex);
+        environment.refresh().retryLater(group.id());
+        return;
+      }
+      store(group, regex, found.get(), environment, recordSink);
+    }
+  }
+
+  private static void store(
+      ConsumerGroup group,
+      String regex,
+      Set<String> topics,
+      GroupEnvironment environment,
+      RecordSink recordSink) {
+    if (!topics.equals(group.patterns().get(regex))) {
+      recordSink.store(
+          new ConsumerRecord.RegexStored(
+              group.id(), regex, topics, environment.topics().imageEnd(), recordSink.wallMs()));
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.dure.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.group.consumer.HeartbeatResponse;
+import io.dure.group.consumer.TopicRights;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A shard rejects growth beyond its memory allowance, and existing groups continue. */
+class GroupMemoryTest {
+  private static final int LIMIT = 200_000;
+
+  private final LimitedShard shard = new LimitedShard(LIMIT);
+
+  /** Repeats a request until it is rejected; returns how often it was accepted. */
+  private int fill(IntFunction<WireError> request) {
+    int accepted = 0;
+    while (request.apply(accepted) != WireError.POLICY_VIOLATION) {
+      assertThat(++accepted).isLessThan(10_000);
+    }
+    assertThat(shard.memory.usedBytes()).isLessThanOrEqualTo(LIMIT);
+    assertThat(shard.memory.takeRejections()).isPositive();
+    return accepted;
+  }
+
+  private int fillWithGroups() {
+    return fill(i -> shard.commit("flood" + i, 1, ""));
+  }
+
+  private HeartbeatResponse subscribe(String group, String member, int epoch, String... topics) {
+    return shard.heartbeat(group, member, epoch, Set.of(topics), "", TopicRights.ALL);
+  }
+
+  @Test
+  void largeGroupsLeaveRoomForSmallOnes() {
+    assertThat(fill(i -> shard.commit("large" + i, 5, "x".repeat(4_000)))).isBetween(6, 8);
+
+    assertThat(shard.commit("small", 5, "")).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void existingGroupsCommitAndRebalanceWhenFull() {
+    shard.commit("offsets", 3, "");
+    shard.commit("growing", 1, "");
+    GroupAnswer.Joined member = shard.join("members", "", false, 100);
+    shard.sync("members", member, 100);
+    fillWithGroups();
+    fill(i -> shard.commit("growing", i + 2, ""));
+
+    assertThat(shard.join("new", "", true, 100).error()).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(shard.commit("offsets", 3, "")).isEqualTo(WireError.NONE);
+    assertThat(shard.commitInTransaction("offsets", 1, 3)).isEqualTo(WireError.NONE);
+    shard.ask(new GroupCommand.Leave("members", List.of(MemberRef.dynamic(member.memberId()))));
+    GroupAnswer.Joined next = shard.join("members", "", false, 500);
+    assertThat(shard.sync("members", next, 500)).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void membersAssignmentsAndPendingOffsetsAreBounded() {
+    assertThat(shard.join("g", "", false, LIMIT).error()).isEqualTo(WireError.POLICY_VIOLATION);
+    GroupAnswer.Joined leader = shard.join("g", "", false, 10);
+    assertThat(shard.sync("g", leader, LIMIT)).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(shard.join("g", leader.memberId(), false, LIMIT).error())
+        .isEqualTo(WireError.POLICY_VIOLATION);
+    fill(_ -> shard.join("pending", "", true, 10).error());
+    shard.pass(21_000);
+    fill(i -> shard.commitInTransaction("txn", i, 10));
+  }
+
+  @Test
+  void allMemoryIsReleasedWhenGroupsAreDeleted() {
+    shard.createTopics(10, List.of("t"));
+    shard.commit("classic", 3, "text");
+    shard.commitInTransaction("classic", 1, 5);
+    shard.commitInTransaction("classic", 2, 7);
+    shard.endTransaction(1, true);
+    shard.endTransaction(2, false);
+    shard.sync("classic", shard.join("classic", "", false, 100), 100);
+    shard.join("pending", "", true, 100);
+    shard.heartbeat("consumer", "a", 0, Set.of("t"), "t.*", TopicRights.ALL);
+    subscribe("consumer", "b", 0, "t");
+    int groups = fillWithGroups();
+
+    shard.pass(60_000);
+    shard.ask(new GroupCommand.DeleteGroup("classic"));
+    shard.ask(new GroupCommand.DeleteGroup("consumer"));
+    IntStream.range(0, groups).forEach(i -> shard.ask(new GroupCommand.DeleteGroup("flood" + i)));
+
+    assertThat(shard.memory.usedBytes()).isZero();
+  }
+
+  @Test
+  void replayCountsTheSameAndNeverRejects() {
+    shard.createTopics(10, List.of("t"));
+    shard.sync("classic", shard.join("classic", "", false, 100), 100);
+    subscribe("consumer", "a", 0, "t");
+    fillWithGroups();
+    long used = shard.memory.usedBytes();
+
+    shard.failOver(LIMIT / 4);
+
+    assertThat(shard.memory.usedBytes()).isEqualTo(used);
+    assertThat(shard.commit("flood0", 1, "")).isEqualTo(WireError.NONE);
+    assertThat(shard.commitInTransaction("flood1", 1, 1)).isEqualTo(WireError.NONE);
+    assertThat(subscribe("consumer", "b", 0, "t").error()).isEqualTo(WireError.NONE);
+    assertThat(shard.commit("new", 1, "")).isEqualTo(WireError.POLICY_VIOLATION);
+  }
+
+  @Test
+  void consumerGroupIsRejectedWithAdviceIfItsPartitionsDoNotFit() {
+    shard.createTopics(3_000, List.of("wide"));
+
+    HeartbeatResponse response = subscribe("g", "a", 0, "wide");
+
+    assertThat(response.error()).isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(response.toString()).contains("Delete unused groups");
+    assertThat(shard.memory.usedBytes()).isZero();
+  }
+
+  @Test
+  void newPartitionsAreAssignedOnlyWhenThereIsMemory() {
+    shard.createTopics(4, List.of("t"));
+    subscribe("g", "a", 0, "t", "later");
+    int groups = fillWithGroups();
+
+    shard.createTopics(500, List.of("later"));
+    subscribe("g", "b", 0, "t", "later");
+    shard.pass(1_000);
+    assertThat(List.of(shard.targetOf("a"), shard.targetOf("b"))).containsExactly(2, 2);
+    subscribe("g", "a", -1);
+    shard.pass(1_000);
+    assertThat(shard.targetOf("b")).isEqualTo(4);
+
+    IntStream.range(0, groups).forEach(i -> shard.ask(new GroupCommand.DeleteGroup("flood" + i)));
+    shard.pass(11_000);
+    assertThat(shard.targetOf("b")).isEqualTo(504);
+  }
+
+  @Test
+  void groupIdMayHave32767Bytes() {
+    var large = new LimitedShard(4 << 20);
+    String id = "g".repeat(Short.MAX_VALUE);
+
+    assertThat(large.commit(id, 1, "")).isEqualTo(WireError.NONE);
+    assertThat(large.sync(id, large.join(id, "", false, 10), 10)).isEqualTo(WireError.NONE);
+    assertThat(
+            large.heartbeat("h".repeat(30_000), "a", 0, Set.of("t"), "", TopicRights.ALL).error())
+        .isEqualTo(WireError.NONE);
+    large.failOver(4 << 20);
+    assertThat(large.ask(new GroupCommand.Describe(id)).state()).isEqualTo("Stable");
+    assertThat(large.commit(id + "g", 1, "")).isEqualTo(WireError.INVALID_GROUP_ID);
+    assertThat(large.commit("i".repeat(30_000), 1_000, ""))
+        .isEqualTo(WireError.INVALID_COMMIT_OFFSET_SIZE);
+  }
+}
