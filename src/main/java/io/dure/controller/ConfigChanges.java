@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClientMetricsKeys;
@@ -83,14 +84,19 @@ final class ConfigChanges {
     if (refusal.isPresent()) {
       return CommandResult.Result.refused(WireError.INVALID_CONFIG, refusal.get());
     }
-    if (!validateOnly) {
-      List<MetadataRecord> records = new ArrayList<>(levelFor(changed.after()));
-      differences(topic.configs(), changed.after())
-          .forEach((key, value) ->
-              records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
+    List<MetadataRecord> records = new ArrayList<>(levelFor(changed.after()));
+    differences(topic.configs(), changed.after())
+        .forEach((key, value) ->
+            records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
+    return append(records, context.memoryRejection(Growth.OPERATION, records), validateOnly);
+  }
+
+  private CommandResult.Result append(
+      List<MetadataRecord> records, Optional<CommandResult.Result> noMemory, boolean validateOnly) {
+    if (noMemory.isEmpty() && !validateOnly) {
       context.append(records);
     }
-    return CommandResult.Result.DONE;
+    return noMemory.orElse(CommandResult.Result.DONE);
   }
 
   private CommandResult.Result alter(
@@ -111,14 +117,16 @@ final class ConfigChanges {
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    if (!validateOnly) {
-      List<MetadataRecord> records = new ArrayList<>(levelFor(changed.after()));
-      differences(before, changed.after())
-          .forEach(
-              (key, value) -> records.add(new MetadataRecord.ConfigChanged(resource, key, value)));
-      context.append(records);
-    }
-    return CommandResult.Result.DONE;
+    List<MetadataRecord> records = new ArrayList<>(levelFor(changed.after()));
+    differences(before, changed.after())
+        .forEach(
+            (key, value) -> records.add(new MetadataRecord.ConfigChanged(resource, key, value)));
+    // Brokers have a fixed set of settings, and operators need them to drain or decommission one.
+    boolean exempt = resource.kind() == ConfigResource.Kind.BROKER;
+    return append(
+        records,
+        exempt ? Optional.empty() : context.memoryRejection(Growth.NEW, records),
+        validateOnly);
   }
 
   private Optional<String> durabilityObstacle(Map<String, String> after) {

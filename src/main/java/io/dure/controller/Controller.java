@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
@@ -27,6 +28,7 @@ public final class Controller {
 
   private final NodeId self;
   private final ControllerSettings settings;
+  private final MetadataAdmission admission;
   private State state = new State.Idle();
 
   private sealed interface State {
@@ -65,9 +67,20 @@ public final class Controller {
     }
   }
 
+  /** Creates a controller without a limit on the memory of the metadata. */
   public Controller(NodeId self, ControllerSettings settings) {
+    this(self, settings, MemoryBudget.ofHeap(Long.MAX_VALUE));
+  }
+
+  public Controller(NodeId self, ControllerSettings settings, MemoryBudget budget) {
+    this.admission = new MetadataAdmission(budget);
     this.self = self;
     this.settings = settings;
+  }
+
+  /** Returns the number of changes that were rejected for lack of memory since the last call. */
+  public long takeMemoryRejections() {
+    return admission.takeRejections();
   }
 
   public boolean isActive() {
@@ -93,7 +106,7 @@ public final class Controller {
   }
 
   private List<ControllerEffect> activate(ControllerEvent.Activated activated) {
-    ControllerContext context = new ControllerContext(self, activated, settings);
+    ControllerContext context = new ControllerContext(self, activated, settings, admission);
     State.Active active = State.Active.over(context);
     state = active;
     context.append(beginnings(context.image(), activated));

@@ -2,6 +2,7 @@ package io.dure.controller;
 
 import io.dure.base.Check;
 import io.dure.base.Incarnation;
+import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
@@ -32,6 +33,7 @@ final class ControllerContext {
   private final NodeId self;
   private final int controllerEpoch;
   private final ControllerSettings settings;
+  private final MetadataAdmission admission;
   private final BrokerLoads loads = new BrokerLoads();
   private final LeaderCounts leaders = new LeaderCounts();
   private final RemovedReplicas removedReplicas;
@@ -45,7 +47,13 @@ final class ControllerContext {
   private List<MetadataRecord> noted = new ArrayList<>();
   private final Map<NodeId, List<ControllerEffect.FenceOf>> fences = new LinkedHashMap<>();
 
-  ControllerContext(NodeId self, ControllerEvent.Activated activated, ControllerSettings settings) {
+  ControllerContext(
+      NodeId self,
+      ControllerEvent.Activated activated,
+      ControllerSettings settings,
+      MetadataAdmission admission) {
+    this.admission = admission;
+    admission.reset(activated.image());
     this.self = self;
     this.settings = settings;
     controllerEpoch = activated.controllerEpoch();
@@ -184,6 +192,12 @@ final class ControllerContext {
     return TopicSettings.inForce(topicConfigs, image, self, settings.started());
   }
 
+  /** Returns why there is no memory for the records of a client's request; empty if there is. */
+  Optional<CommandResult.Result> memoryRejection(
+      MemoryAllowance.Growth growth, List<MetadataRecord> records) {
+    return admission.rejection(image, loads, growth, records);
+  }
+
   /** Appends the records as one atomic batch and applies them to the image. */
   void append(List<MetadataRecord> records) {
     flush();
@@ -216,6 +230,7 @@ final class ControllerContext {
     }
     long baseOffset = image.endOffset();
     ClusterImage before = image;
+    admission.onAppend(before, records);
     image = before.apply(records, baseOffset + records.size());
     revision++;
     for (MetadataRecord record : records) {

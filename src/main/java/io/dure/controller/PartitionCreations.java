@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.MetadataRecord;
@@ -77,10 +78,13 @@ final class PartitionCreations {
     return switch (replicasOf(topic, growth, more)) {
       case Assignments.Outcome.Refused(CommandResult.Result result) -> result;
       case Assignments.Outcome.Placed(List<List<NodeId>> replicas) -> {
-        if (!validateOnly) {
-          append(topic, replicas, growth.assignments().isPresent());
+        List<MetadataRecord> records = records(topic, replicas, growth.assignments().isPresent());
+        Optional<CommandResult.Result> noMemory =
+            context.memoryRejection(MemoryAllowance.Growth.NEW, records);
+        if (noMemory.isEmpty() && !validateOnly) {
+          context.append(records);
         }
-        yield CommandResult.Result.DONE;
+        yield noMemory.orElse(CommandResult.Result.DONE);
       }
     };
   }
@@ -104,7 +108,8 @@ final class PartitionCreations {
     return assignments.check(assigned.get(), copies);
   }
 
-  private void append(TopicImage topic, List<List<NodeId>> replicas, boolean byHand) {
+  private List<MetadataRecord> records(
+      TopicImage topic, List<List<NodeId>> replicas, boolean byHand) {
     List<MetadataRecord> records = new ArrayList<>();
     int asked = topic.partitions().getFirst().askedCopies();
     for (int i = 0; i < replicas.size(); i++) {
@@ -118,6 +123,6 @@ final class PartitionCreations {
       VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
       records.addAll(PartitionElections.firstLeader(context.image(), id, votingSet));
     }
-    context.append(records);
+    return records;
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.controller;
 
+import io.dure.base.MemoryAllowance.Growth;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
@@ -39,7 +40,8 @@ final class SecurityRecords {
                   .formatted(MAX_RECORDS, MAX_BYTES)));
     }
     return SecurityLevel.obstacle(context.image())
-        .map(text -> CommandResult.Result.refused(WireError.UNSUPPORTED_VERSION, text));
+        .map(text -> CommandResult.Result.refused(WireError.UNSUPPORTED_VERSION, text))
+        .or(() -> context.memoryRejection(Growth.EXTENSION, records));
   }
 
   private static long bytes(List<MetadataRecord> records) {

@@ -1,6 +1,7 @@
 package io.dure.controller;
 
 import io.dure.balance.Layout;
+import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.DurabilityLevel;
@@ -90,8 +91,15 @@ final class TopicCreations {
     if (refusal.isPresent()) {
       return CommandResult.TopicCreation.refused(topic.name(), refusal.get());
     }
+    List<MetadataRecord> records = records(topic, replicas);
+    // Groups and transactions need their internal topics, however large the metadata is.
+    Optional<CommandResult.Result> noMemory =
+        isInternal(topic) ? Optional.empty() : context.memoryRejection(Growth.NEW, records);
+    if (noMemory.isPresent()) {
+      return CommandResult.TopicCreation.refused(topic.name(), noMemory.get());
+    }
     if (!validateOnly) {
-      context.append(records(topic, replicas));
+      context.append(records);
     }
     return new CommandResult.TopicCreation(
         topic.name(),

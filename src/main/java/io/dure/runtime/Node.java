@@ -24,6 +24,7 @@ import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataHost;
+import io.dure.runtime.metadata.MetadataMemory;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.CoordinatorListeners;
 import io.dure.runtime.partition.EpochChecks;
@@ -162,6 +163,7 @@ public final class Node {
             brokerRpcClient);
     this.images =
         new ImagePublisher(contexts.getFirst(), metadata.published(), shards, brokerLifecycle);
+    images.addListener(new MetadataMemory(contexts.getFirst())::onImage);
   }
 
   private DurabilityContext durabilityContext(Loop loop) {

@@ -4,6 +4,7 @@ import io.dure.base.Assurance;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -36,6 +37,10 @@ final class TestCluster {
   final Map<NodeId, UUID> processes = new LinkedHashMap<>();
   ClusterImage image = ClusterImage.EMPTY;
   Controller controller;
+
+  /** The budget of controllers that are activated from now on. */
+  MemoryBudget budget = MemoryBudget.ofHeap(Long.MAX_VALUE);
+
   int controllerEpoch;
   long nowMs = 1_000;
   private Set<NodeId> voters;
@@ -70,7 +75,7 @@ final class TestCluster {
   /** Activates a new controller on {@code node}, from the committed image. */
   void takeOver(int node) {
     controllerEpoch++;
-    controller = new Controller(node(node), settings);
+    controller = new Controller(node(node), settings, budget);
     fences.clear();
     step(new ControllerEvent.Activated(controllerEpoch, image, voters, CLUSTER_ID, nowMs));
   }

@@ -1,6 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.Check;
+import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
@@ -12,6 +13,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.ShareReporter;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -43,6 +45,10 @@ import org.slf4j.LoggerFactory;
 public final class ControllerHost {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerHost.class);
 
+  private static final String MEMORY_ADVICE =
+      "New topics, partitions, configurations, ACLs, users or quotas are rejected with"
+          + " POLICY_VIOLATION. Delete unused ones, or give all brokers a larger heap.";
+
   /** Bound of the commands that are not answered yet. More are refused. */
   private static final int MAX_PENDING = 10_000;
 
@@ -69,6 +75,7 @@ public final class ControllerHost {
   private final LoopContext context;
   private final MetadataLog log;
   private final Controller controller;
+  private final ShareReporter memory;
   private final Map<Long, Pending> pending = new HashMap<>();
   private final ArrayDeque<Held> held = new ArrayDeque<>();
   private final HashSet<UUID> refusedProcesses = new HashSet<>();
@@ -81,7 +88,10 @@ public final class ControllerHost {
   ControllerHost(LoopContext context, MetadataLog log, ControllerSettings settings) {
     this.context = context;
     this.log = log;
-    this.controller = new Controller(context.settings().self(), settings);
+    this.controller =
+        new Controller(context.settings().self(), settings, context.memory().budget());
+    this.memory =
+        new ShareReporter(context.memory(), MemoryShare.METADATA, context.clock(), MEMORY_ADVICE);
   }
 
   public boolean isActive() {
@@ -168,6 +178,7 @@ public final class ControllerHost {
       }
     }
     stepping = false;
+    memory.countRejections(controller.takeMemoryRejections(), "the controller");
   }
 
   private void run(ControllerEffect effect) {

@@ -1,0 +1,138 @@
+package io.dure.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.MemoryBudget;
+import io.dure.base.MemoryShare;
+import io.dure.base.NodeId;
+import io.dure.metadata.BrokerKeys;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.GroupKeys;
+import io.dure.metadata.QuotaEntity;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import io.dure.security.ScramCredential;
+import io.dure.security.ScramMechanism;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The controller rejects growth of the metadata beyond its share of the heap. */
+class MetadataMemoryTest {
+  private static final int LIMIT = 100_000;
+
+  private final TestCluster cluster = TestCluster.of(3);
+
+  private void limit(MemoryBudget budget) {
+    cluster.budget = budget;
+    cluster.takeOver(1);
+  }
+
+  private static Command acls(int from, int count) {
+    return new Command.CreateAcls(
+        IntStream.range(from, from + count)
+            .mapToObj(i ->
+                new Acl(
+                    ResourcePattern.literal(ResourceType.TOPIC, "topic-" + i),
+                    "User:service-" + i,
+                    Acl.ANY_HOST,
+                    AclOperation.READ,
+                    PermissionType.ALLOW))
+            .toList());
+  }
+
+  private static Command credential(String user) {
+    var credential = new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", 4_096);
+    return new Command.AlterCredentials(
+        List.of(
+            new Command.CredentialChange(
+                user, Optional.of(ScramMechanism.values()[0]), Optional.of(credential))));
+  }
+
+  private static Command config(ConfigResource resource, String key, String value) {
+    var change = new Command.ConfigChange(key, Command.Change.SET, value);
+    var target = new Command.ConfigTarget.Of(resource);
+    return new Command.AlterConfigs(
+        List.of(new Command.Alteration(target, false, List.of(change))), false);
+  }
+
+  private void fill() {
+    limit(MemoryBudget.ofHeap(1L << 30).with(MemoryShare.METADATA, LIMIT));
+    cluster.ask(credential("ann"));
+    IntStream.range(0, 100).forEach(i -> cluster.create("t" + i, 3, 3));
+    IntStream.range(0, 100).forEach(i -> cluster.ask(acls(i, 1)));
+  }
+
+  private void assertRejected(Command command) {
+    int end = cluster.log.size();
+    assertThat(cluster.ask(command).toString()).contains("POLICY_VIOLATION", "larger heap");
+    assertThat(cluster.log).hasSize(end);
+  }
+
+  @Test
+  void everyKindOfGrowthIsRejectedWhenFull() {
+    fill();
+    cluster.takeOver(2);
+
+    assertThat(MetadataSize.of(cluster.image)).isBetween(LIMIT * 7L / 8, (long) LIMIT);
+    assertThat(cluster.create("new", 1, 1).result().error()).isEqualTo(WireError.POLICY_VIOLATION);
+    assertRejected(
+        new Command.CreatePartitions(
+            List.of(new Command.Growth("t0", 4, Optional.empty())), false));
+    assertRejected(acls(1_000, 1));
+    assertRejected(credential("b".repeat(100)));
+    assertRejected(config(ConfigResource.group("g"), GroupKeys.SESSION_TIMEOUT_MS, "50000"));
+    var entity = QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of("b".repeat(100))));
+    var quota = new Command.QuotaChange(entity, Map.of("producer_byte_rate", Optional.of(1e6)));
+    assertRejected(new Command.AlterQuotas(List.of(quota), false));
+    assertThat(cluster.controller.takeMemoryRejections()).isEqualTo(6);
+  }
+
+  @Test
+  void upkeepContinuesWhenFullAndDeletionMakesRoom() {
+    fill();
+    limit(cluster.budget.with(MemoryShare.METADATA, LIMIT / 2));
+
+    assertThat(cluster.create("__consumer_offsets", 16, 3).result().isDone()).isTrue();
+    assertThat(cluster.ask(credential("ann"))).isInstanceOf(CommandResult.CredentialsAltered.class);
+    cluster.ask(config(ConfigResource.ALL_BROKERS, BrokerKeys.DRAINED, "2"));
+    assertThat(cluster.image.isDrained(new NodeId(2))).isTrue();
+    cluster.gone(3);
+    cluster.answerAllFences();
+    assertThat(cluster.topic("t0").partitions())
+        .allMatch(p -> p.leader().filter(leader -> leader.value() != 3).isPresent());
+
+    for (int i = 0; i < 40; i++) {
+      var topic = new Command.TopicRef.ById(cluster.topic("t" + i).id());
+      cluster.ask(new Command.DeleteTopics(List.of(topic)));
+    }
+    assertThat(cluster.create("new", 1, 1).result().isDone()).isTrue();
+  }
+
+  @Test
+  void heapOf256MbHolds10000PartitionsAndNotTenTimesAsMany() {
+    limit(MemoryBudget.ofHeap(247L << 20));
+
+    assertThat(cluster.create("a", 10_000, 3).result().isDone()).isTrue();
+    assertThat(cluster.create("b", 10_000, 3).result().isDone()).isTrue();
+    assertThat(cluster.create("c", 10_000, 3).toString()).contains("would have 30000 replicas");
+  }
+
+  @Test
+  void heapOf256MbHolds20000AclsBeside10000Partitions() {
+    limit(MemoryBudget.ofHeap(247L << 20));
+
+    cluster.create("a", 10_000, 3);
+    cluster.ask(acls(0, 10_000));
+    cluster.ask(acls(10_000, 10_000));
+
+    assertThat(cluster.image.acls().size()).isEqualTo(20_000);
+    assertRejected(acls(20_000, 10_000));
+  }
+}
