@@ -7,6 +7,7 @@ import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
 import io.dure.log.producer.AbortedReplay;
+import io.dure.log.producer.EvictableProducers;
 import io.dure.log.producer.PackedProducers;
 import io.dure.log.producer.ProducerReplay;
 import io.dure.log.producer.ProducerSnapshots;
@@ -101,6 +102,10 @@ public final class LogState {
 
   ProducerTable producers() {
     return producers.table();
+  }
+
+  EvictableProducers evictableProducers() {
+    return producers;
   }
 
   /** See {@link ProducerTable#firstUnstable}. */

@@ -5,6 +5,7 @@ import io.dure.log.compaction.Compaction;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import io.dure.log.format.UnreadableBatch;
+import io.dure.log.producer.EvictableProducers;
 import io.dure.log.producer.ProducedBatches;
 import io.dure.log.producer.ProducerState;
 import io.dure.log.producer.ProducerTable;
@@ -194,6 +195,10 @@ public final class PartitionLog implements AutoCloseable {
 
   public ProducerTable producers() {
     return body.producers();
+  }
+
+  public EvictableProducers evictableProducers() {
+    return body.evictableProducers();
   }
 
   /** See {@link ProducerTable#firstUnstable}. */

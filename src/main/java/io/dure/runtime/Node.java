@@ -141,6 +141,7 @@ public final class Node {
       shards.add(
           new LoopReplicas(
               contexts.get(i),
+              contexts.size(),
               partition -> PartitionRouter.loopOf(partition, contexts.size()) == index,
               metadata.published(),
               new CoordinatorListeners(listeners),

@@ -17,7 +17,10 @@ final class FirstSequences {
 
   private record First(short epoch, int sequence) {}
 
-  private final Map<Long, First> lowest = new LinkedHashMap<>(2);
+  private Map<Long, First> lowest = new LinkedHashMap<>(2);
+
+  /** When a sequence was last announced, by {@link ProducerTracker}. */
+  long usedMs;
 
   void announced(long producerId, short epoch, int sequence) {
     First known = lowest.get(producerId);
@@ -49,7 +52,11 @@ final class FirstSequences {
     return lowest.isEmpty();
   }
 
+  int size() {
+    return lowest.size();
+  }
+
   void clear() {
-    lowest.clear();
+    lowest = new LinkedHashMap<>(2);
   }
 }

@@ -22,6 +22,9 @@ final class Producer {
   long txnFirstOffset = NO_OFFSET;
   long lastTimestampMs;
 
+  /** When the last batch or marker was applied, by {@link ProducerTracker}; not in snapshots. */
+  long usedMs;
+
   /** The offset of the last marker since the log was opened; not part of snapshots. */
   long lastMarkerOffset = NO_OFFSET;
 

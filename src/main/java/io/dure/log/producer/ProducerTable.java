@@ -25,17 +25,20 @@ import java.util.stream.Collectors;
  *
  * <p>Bounded: beyond {@value #MOST} producers, the one that was silent for longest is forgotten.
  * Producers with an open transaction are kept; the coordinators limit their number and end their
- * transactions.
+ * transactions. The broker also bounds all its tables together, by {@link #evict}.
  */
-public final class ProducerTable {
+public final class ProducerTable implements EvictableProducers {
   static final int MOST = 50_000;
 
   private static final ProducerVerdict ACCEPTED = new ProducerVerdict.Accepted();
 
-  private final Map<Long, Producer> producers = new LinkedHashMap<>(2, 0.75f, true);
+  private Map<Long, Producer> producers = new LinkedHashMap<>(2, 0.75f, true);
   private final OpenTransactions open = new OpenTransactions();
   private final FirstSequences announced = new FirstSequences();
   private long forgottenMarker = Producer.NO_OFFSET;
+  private ProducerTracker tracker = ProducerTracker.NONE;
+  private int trackedEntries;
+  private int peakSize;
 
   public int size() {
     return producers.size();
@@ -226,6 +229,8 @@ public final class ProducerTable {
     Producer producer = producers.get(id);
     boolean first = producer == null || producer.batches.isEmpty();
     announced.announced(id, epoch, ownEpoch && first ? 0 : sequence);
+    announced.usedMs = tracker.nowMs();
+    onResized();
   }
 
   private static int next(int sequence) {
@@ -259,6 +264,7 @@ public final class ProducerTable {
     short epoch = BatchFormat.producerEpoch(bytes, at);
     Producer producer = producers.computeIfAbsent(id, _ -> new Producer(epoch));
     producer.enter(epoch);
+    producer.usedMs = tracker.nowMs();
     producer.lastTimestampMs = BatchFormat.maxTimestamp(bytes, at);
     Optional<AbortedTxn> aborted = Optional.empty();
     if (marker.isPresent()) {
@@ -267,8 +273,9 @@ public final class ProducerTable {
       add(producer, id, bytes, at);
     }
     if (producers.size() > MOST) {
-      forgetOldest();
+      forgetOldest(1, Long.MAX_VALUE, Long.MAX_VALUE);
     }
+    onResized();
     return aborted;
   }
 
@@ -302,14 +309,21 @@ public final class ProducerTable {
         : Optional.of(new AbortedTxn(marker.producerId(), first, offset, lastStable));
   }
 
-  private void forgetOldest() {
-    for (Iterator<Producer> eldestFirst = producers.values().iterator(); eldestFirst.hasNext(); ) {
+  private void forgetOldest(int count, long usedBeforeMs, long timestampBeforeMs) {
+    Iterator<Producer> eldestFirst = producers.values().iterator();
+    for (int left = count; left > 0 && eldestFirst.hasNext(); ) {
       Producer producer = eldestFirst.next();
-      if (!producer.inTransaction()) {
-        forget(producer);
-        eldestFirst.remove();
+      if (producer.inTransaction()) {
+        continue;
+      }
+      boolean tooNew =
+          timestampBeforeMs != Long.MAX_VALUE && producer.lastTimestampMs >= timestampBeforeMs;
+      if (producer.usedMs >= usedBeforeMs || tooNew) {
         return;
       }
+      forget(producer);
+      eldestFirst.remove();
+      left--;
     }
   }
 
@@ -331,6 +345,76 @@ public final class ProducerTable {
           }
           return expired;
         });
+    onResized();
+  }
+
+  // ---- the broker-wide bound ----
+
+  /** Returns whether the table has an entry for the producer. */
+  public boolean contains(long id) {
+    return producers.containsKey(id);
+  }
+
+  @Override
+  public int entries() {
+    return producers.size() + announced.size();
+  }
+
+  @Override
+  public long idleSinceMs() {
+    long eldestMs =
+        producers.values().stream()
+            .filter(each -> !each.inTransaction())
+            .mapToLong(each -> each.usedMs)
+            .findFirst()
+            .orElse(Long.MAX_VALUE);
+    return announced.isEmpty() ? eldestMs : Math.min(eldestMs, announced.usedMs);
+  }
+
+  @Override
+  public int evict(int maxEntries, long usedBeforeMs, long timestampBeforeMs) {
+    int before = entries();
+    if (announced.usedMs < usedBeforeMs) {
+      announced.clear();
+    }
+    forgetOldest(maxEntries - (before - entries()), usedBeforeMs, timestampBeforeMs);
+    onResized();
+    return before - entries();
+  }
+
+  @Override
+  public void track(ProducerTracker next) {
+    tracker.onEntries(-trackedEntries);
+    trackedEntries = 0;
+    tracker = next;
+    markUsed(next.nowMs());
+    onResized();
+  }
+
+  /** Sets the time of all entries. */
+  void markUsed(long usedMs) {
+    announced.usedMs = usedMs;
+    producers.values().forEach(each -> each.usedMs = usedMs);
+  }
+
+  /** When an entry was last used. */
+  long lastUsedMs() {
+    return producers.values().stream().mapToLong(each -> each.usedMs).max().orElse(0);
+  }
+
+  private void onResized() {
+    if (entries() != trackedEntries) {
+      tracker.onEntries(entries() - trackedEntries);
+      trackedEntries = entries();
+    }
+    peakSize = Math.max(peakSize, producers.size());
+    if (producers.size() < peakSize / 4) {
+      // A hash table never shrinks by itself.
+      var smaller = new LinkedHashMap<Long, Producer>(2, 0.75f, true);
+      smaller.putAll(producers);
+      producers = smaller;
+      peakSize = producers.size();
+    }
   }
 
   // ---- what is stable ----
@@ -398,6 +482,8 @@ public final class ProducerTable {
     clear();
     producers.putAll(other.producers);
     open.replaceBy(other.open);
+    markUsed(tracker.nowMs());
+    onResized();
   }
 
   public byte[] encode() {

@@ -42,6 +42,8 @@ public final class LoopReplicas {
   private final Compactor compactor;
   private final Scrubber scrubber;
   private final LoadReporter loads;
+  private final ProducerMemory producerMemory;
+  private final ProducerAdmission producerAdmission;
 
   /** When each node last acknowledged further records of a partition that this loop leads. */
   private final Map<NodeId, Long> progressMs = new HashMap<>();
@@ -49,10 +51,12 @@ public final class LoopReplicas {
   private boolean closed;
 
   /**
+   * @param loops the number of loops among which the node's partitions are divided
    * @param owned whether this loop owns a partition
    */
   public LoopReplicas(
       LoopContext context,
+      int loops,
       Predicate<PartitionId> owned,
       MetadataView metadata,
       CoordinatorListeners listeners,
@@ -75,6 +79,14 @@ public final class LoopReplicas {
     this.compactor = new Compactor(context, brokerRequests, this::compactionCheckMs, this::hosts);
     this.scrubber = new Scrubber(context, brokerRequests, this::hosts, metrics.scrub());
     this.loads = new LoadReporter(this, context.settings().loadRoundMs());
+    this.producerMemory =
+        new ProducerMemory(
+            context.memory(),
+            context.clock(),
+            loops,
+            () ->
+                hosts().stream().filter(h -> !h.isClosed()).map(h -> h.log().evictableProducers()));
+    this.producerAdmission = new ProducerAdmission(producerMemory, () -> hosts().size());
   }
 
   public void start() {
@@ -118,6 +130,14 @@ public final class LoopReplicas {
 
   BrokerRequests brokerRequests() {
     return brokerRequests;
+  }
+
+  ProducerMemory producerMemory() {
+    return producerMemory;
+  }
+
+  ProducerAdmission producerAdmission() {
+    return producerAdmission;
   }
 
   Compactor compactor() {
@@ -234,6 +254,7 @@ public final class LoopReplicas {
     assigned.onTick(nowMs);
     failed().onTick(assigned.image(), nowMs);
     loads.onTick(nowMs);
+    producerMemory.onTick(nowMs);
     context.loop().schedule(TICK_MS, this::tick);
   }
 

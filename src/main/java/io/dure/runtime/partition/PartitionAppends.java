@@ -77,6 +77,14 @@ final class PartitionAppends {
         loopReplicas.metrics().refuse();
         Loop.reply(caller, done, partition.refused(WireError.KAFKA_STORAGE_ERROR, NO_ROOM));
       }
+      case ProducerVerdict.Accepted _ when !admitProducer(batches) -> {
+        // All clients retry this error, without a metadata request.
+        loopReplicas.metrics().refuse();
+        Loop.reply(
+            caller,
+            done,
+            partition.refused(WireError.NOT_ENOUGH_REPLICAS, ProducerAdmission.NO_MEMORY));
+      }
       case ProducerVerdict.Accepted _ ->
           appendNow(batches, deadlineMs, caller, done)
               .ifPresent(info ->
@@ -89,6 +97,12 @@ final class PartitionAppends {
         Loop.reply(caller, done, refused(refused, guard));
       }
     }
+  }
+
+  private boolean admitProducer(ByteBuffer batches) {
+    return loopReplicas
+        .producerAdmission()
+        .admit(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
   }
 
   /** The guard if it is of the epoch that this node leads now, or else none. */

@@ -8,6 +8,7 @@ import io.dure.durability.CommittedRecordsGuard;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.producer.ProducerTracker;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
@@ -103,6 +104,7 @@ public final class ReplicaHost implements DurabilityHost.Owner {
 
   /** To be called once, when other objects can find the host. */
   void begin() {
+    loopReplicas.producerMemory().onOpened(log().evictableProducers());
     groupCommitLog.flushWhatIsNot();
   }
 
@@ -512,6 +514,7 @@ public final class ReplicaHost implements DurabilityHost.Owner {
     closed = true;
     stepping = false;
     work().events().clear();
+    log().evictableProducers().track(ProducerTracker.NONE);
     groupCommitLog.abandon();
     endLeadership();
     loopReplicas.assigned().onFailed(this, why);
@@ -565,6 +568,7 @@ public final class ReplicaHost implements DurabilityHost.Owner {
   void close(Runnable then) {
     closed = true;
     endLeadership();
+    log().evictableProducers().track(ProducerTracker.NONE);
     groupCommitLog.close(then);
   }
 
