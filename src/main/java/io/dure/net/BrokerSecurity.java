@@ -5,6 +5,7 @@ import io.dure.net.login.Logins;
 import io.dure.net.login.Session;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsTransport;
+import io.dure.net.tls.TrustWatch;
 import io.dure.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,11 +59,21 @@ public record BrokerSecurity(ListenerSecurity listener, Optional<BrokerRights> r
                 .formatted(proofs.getFirst().principal()));
   }
 
+  /**
+   * Returns a watch for the certificate of a connection that was accepted as a broker's; empty if
+   * it has logged in and has no trusted certificate.
+   */
+  Optional<TrustWatch> watch(TlsTransport connection, Optional<Session> session) {
+    return tls()
+        .filter(tls -> session.isEmpty() || tls.trusted(connection).isPresent())
+        .map(tls -> new TrustWatch(tls, connection));
+  }
+
   private boolean isAllowed(Proof proof, String host) {
     return switch (rights.orElseThrow().mayBeBroker(proof.principal(), host)) {
       case YES -> true;
       case NO -> false;
-      case UNSAID -> proof.isUsual();
+      case UNSAID -> proof.isUsual() && proof.isOfBroker();
     };
   }
 
@@ -70,8 +81,15 @@ public record BrokerSecurity(ListenerSecurity listener, Optional<BrokerRights> r
    * Who the other end has proven to be.
    *
    * @param isUsual brokers prove it in this way, so that it suffices without access lists
+   * @param isOfBroker clients are not known to use this identity. With an authorizer, clients have
+   *     certificates of the same CA, and {@code allow.everyone.if.no.acl.found} must not make them
+   *     brokers.
    */
-  private record Proof(String principal, boolean isUsual) {}
+  private record Proof(String principal, boolean isUsual, boolean isOfBroker) {
+    Proof(String principal, boolean isUsual) {
+      this(principal, isUsual, isUsual);
+    }
+  }
 
   private List<Proof> proofs(TransportLayer connection, Optional<Session> session) {
     List<Proof> proofs = new ArrayList<>();
@@ -80,7 +98,9 @@ public record BrokerSecurity(ListenerSecurity listener, Optional<BrokerRights> r
       // Where brokers log in, the authority of their certificates may serve others, too.
       tls()
           .flatMap(certificates -> certificates.trusted(secure))
-          .ifPresent(name -> proofs.add(new Proof(name, account().isEmpty())));
+          .ifPresent(name ->
+              proofs.add(
+                  new Proof(name, account().isEmpty(), tls().get().hasBrokerSubject(secure))));
     } else if (listener.isOpen() || tls().filter(Tls::allowsPlaintext).isPresent()) {
       proofs.add(new Proof(Request.ANONYMOUS, true));
     }

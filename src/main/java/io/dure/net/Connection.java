@@ -4,6 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.net.login.Session;
 import io.dure.net.tls.TlsTransport;
+import io.dure.net.tls.TrustWatch;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestFrame;
@@ -66,6 +67,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private boolean counted;
 
   private boolean closed;
+
+  /** Present if the other side is identified by its certificate. */
+  private Optional<TrustWatch> trust = Optional.empty();
 
   /** Takes over an accepted socket, on the event loop. */
   static void adopt(Accepted accepted) throws IOException {
@@ -146,6 +150,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   /** Names the client by its certificate; a login names it anew. */
   private void identify(ListenerSecurity security) {
+    if (transport instanceof TlsTransport secure && !secure.isAnonymous()) {
+      trust = security.tls().map(tls -> new TrustWatch(tls, secure));
+    }
     security
         .principal(transport)
         .ifPresentOrElse(
@@ -235,7 +242,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   @Override
   public void onFrame(ByteBuffer frame) {
-    if (peer.isPresent()) {
+    if (trust.isPresent() && !trust.get().verify()) {
+      frames.free(frame);
+      close(TrustWatch.WITHDRAWN);
+    } else if (peer.isPresent()) {
       onPeerFrame(peer.get(), frame);
     } else if (!requests.mayStart(frame)) {
       frames.hold(frame);
@@ -376,10 +386,18 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     answerHello(correlationId, answer);
     if (answer instanceof PeerHello.Answer.Welcome) {
       peer = Optional.of(hello.node());
+      watchBrokerCertificate();
       sockets.traffic().connected(-1);
       frames.limit(
           new FrameLimits(
               NetSettings.PEER_FRAME_BYTES, new RequestMemory(2L * NetSettings.PEER_FRAME_BYTES)));
+    }
+  }
+
+  /** A broker's certificate counts even where the handshake does not check those of clients. */
+  private void watchBrokerCertificate() {
+    if (trust.isEmpty() && transport instanceof TlsTransport secure) {
+      trust = inbound.brokers().watch(secure, login.flatMap(ConnectionLogin::session));
     }
   }
 
@@ -436,6 +454,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   @Override
   public void check() {
+    if (trust.isPresent() && !trust.get().verify()) {
+      close(TrustWatch.WITHDRAWN);
+      return;
+    }
     if (peer.isPresent()) {
       return;
     }
@@ -489,6 +511,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
         return false;
       }
       inbound.brokers().tls().flatMap(tls -> tls.trusted(secure)).ifPresent(requests::identify);
+      watchBrokerCertificate();
       return true;
     }
 

@@ -5,6 +5,7 @@ import io.dure.base.NodeId;
 import io.dure.net.login.OutgoingLogin;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsTransport;
+import io.dure.net.tls.TrustWatch;
 import io.dure.runtime.peer.PeerDialect;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
@@ -88,6 +89,7 @@ final class PeerLink implements SocketLoop.Channel {
   private Optional<TransportLayer> transport = Optional.empty();
   private Optional<SocketChannel> socket = Optional.empty();
   private Optional<PeerLogin> login = Optional.empty();
+  private Optional<TrustWatch> trust = Optional.empty();
   private FrameReader reader;
   private Optional<PeerHello> lastPeer = Optional.empty();
 
@@ -244,6 +246,9 @@ final class PeerLink implements SocketLoop.Channel {
     try {
       secure.handshake();
       if (secure.ready()) {
+        Tls tls = inboundConnections.brokers().tls().orElseThrow();
+        tls.onConnectedToBroker(secure);
+        trust = Optional.of(new TrustWatch(tls, secure));
         logIn();
       }
     } catch (SSLException e) {
@@ -447,6 +452,10 @@ final class PeerLink implements SocketLoop.Channel {
     if (state != State.STREAMING && state != State.GREETING && state != State.LOGGING_IN) {
       return;
     }
+    if (trust.isPresent() && !trust.get().verify()) {
+      close(TrustWatch.WITHDRAWN);
+      return;
+    }
     unsent.flush(transport.orElseThrow());
     if (unsent.isEmpty() && state == State.STREAMING && lastPeer.isPresent()) {
       long dropped = unsent.takeDropped();
@@ -528,6 +537,7 @@ final class PeerLink implements SocketLoop.Channel {
     }
     socket = Optional.empty();
     transport = Optional.empty();
+    trust = Optional.empty();
     login.ifPresent(PeerLogin::cancel);
     login = Optional.empty();
     reader = newAnswerReader();

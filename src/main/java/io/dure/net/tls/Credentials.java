@@ -21,6 +21,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.SslConfigs;
@@ -128,6 +129,17 @@ final class Credentials {
       }
     }
     return List.copyOf(chains);
+  }
+
+  /** Whether one of the broker's own certificates has this subject. */
+  boolean isOwn(X500Principal subject) {
+    return ownChains.stream()
+        .anyMatch(chain -> chain.getFirst().getSubjectX500Principal().equals(subject));
+  }
+
+  /** The certificates in the trust store. */
+  List<X509Certificate> trusted() {
+    return List.of(trust.getAcceptedIssuers());
   }
 
   private Optional<char[]> keyPassword() {

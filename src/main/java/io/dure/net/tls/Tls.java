@@ -13,11 +13,15 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import javax.security.auth.x500.X500Principal;
 import org.apache.kafka.common.security.ssl.SslPrincipalMapper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +40,8 @@ public final class Tls {
   /** The setting with the rules that make names of users out of those in certificates. */
   private static final String NAMES = "ssl.principal.mapping.rules";
 
+  private static final int MAX_BROKER_SUBJECTS = 10_000;
+
   private final TlsSettings settings;
   private final boolean forBrokers;
 
@@ -47,6 +53,10 @@ public final class Tls {
 
   private final SslPrincipalMapper names;
   private volatile Credentials credentials;
+  private final AtomicInteger withdrawals = new AtomicInteger();
+
+  /** Subjects of the certificates that were presented at the addresses of other brokers. */
+  private final Set<X500Principal> brokerSubjects = ConcurrentHashMap.newKeySet();
 
   /** Contents of the files at the last load, successful or not. Guarded by this. */
   private List<ByteBuffer> loaded;
@@ -196,6 +206,22 @@ public final class Tls {
     return trusts(chain) ? principal(chain.getFirst()) : Optional.empty();
   }
 
+  /** Records the certificate of a broker to which this broker has connected. */
+  public void onConnectedToBroker(TlsTransport connection) {
+    if (!connection.isAnonymous() && brokerSubjects.size() < MAX_BROKER_SUBJECTS) {
+      brokerSubjects.add(connection.certificates()[0].getSubjectX500Principal());
+    }
+  }
+
+  /**
+   * Whether the other side's certificate has the subject of this broker's own, or of one that was
+   * presented at the address of another broker. Does not check whether it is trusted.
+   */
+  public boolean hasBrokerSubject(TlsTransport connection) {
+    X500Principal subject = connection.certificates()[0].getSubjectX500Principal();
+    return credentials.isOwn(subject) || brokerSubjects.contains(subject);
+  }
+
   // ---- changed files
 
   /**
@@ -225,7 +251,7 @@ public final class Tls {
     }
     loaded = now;
     try {
-      credentials = Credentials.load(settings.ssl(), forBrokers);
+      use(Credentials.load(settings.ssl(), forBrokers));
       log.info("new certificates are in use for new connections");
       return true;
     } catch (GeneralSecurityException e) {
@@ -243,8 +269,25 @@ public final class Tls {
    */
   public synchronized void takeUp() throws GeneralSecurityException {
     List<ByteBuffer> now = contents();
-    credentials = Credentials.load(settings.ssl(), forBrokers);
+    use(Credentials.load(settings.ssl(), forBrokers));
     loaded = now;
+  }
+
+  private void use(Credentials next) {
+    boolean withdraws = !next.trusted().containsAll(credentials.trusted());
+    credentials = next;
+    if (withdraws) {
+      withdrawals.incrementAndGet();
+    }
+  }
+
+  /** How often certificates were removed from the trust store since the start. */
+  int withdrawals() {
+    return withdrawals.get();
+  }
+
+  boolean trusts(TlsTransport connection) {
+    return credentials.trusts(connection.certificates());
   }
 
   private List<ByteBuffer> contents() {

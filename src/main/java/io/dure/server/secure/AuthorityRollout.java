@@ -29,6 +29,12 @@ import java.util.stream.Collectors;
 public final class AuthorityRollout implements CertificateAuthorities {
   private static final long ANSWER_MS = 3_000;
 
+  /**
+   * Timeouts of the attempts to apply a step. Dropping a CA closes the connections between nodes
+   * that were opened with its certificates, so the first responses may be lost.
+   */
+  private static final List<Long> APPLY_MS = List.of(500L, 1_000L, ANSWER_MS);
+
   private final NodeClient client;
   private final Supplier<ClusterImage> image;
   private final LongSupplier wallMs;
@@ -49,7 +55,7 @@ public final class AuthorityRollout implements CertificateAuthorities {
   @Override
   public synchronized Answer take(Step step, String name) {
     try {
-      Told told = ask("");
+      Told told = ask("", List.of(ANSWER_MS));
       if (step == Step.SHOW) {
         return shown(told);
       }
@@ -62,7 +68,7 @@ public final class AuthorityRollout implements CertificateAuthorities {
             case USE -> AuthorityChange.use(told.nodes(), name);
             case DROP, SHOW -> AuthorityChange.drop(told.nodes(), name);
           };
-      Told after = ask(next.keyPem() + next.certificatePem());
+      Told after = ask(next.keyPem() + next.certificatePem(), APPLY_MS);
       return after.missing().isEmpty()
           ? shown(after)
           : new Answer.Refused(
@@ -78,15 +84,17 @@ public final class AuthorityRollout implements CertificateAuthorities {
    * Asks all nodes at once.
    *
    * @param authorities to take, as PEM text; empty to change nothing
+   * @param timeoutsMs one for each attempt
    */
-  private Told ask(String authorities) {
+  private Told ask(String authorities, List<Long> timeoutsMs) {
     byte[] text = authorities.getBytes(StandardCharsets.UTF_8);
     var answers = new ConcurrentHashMap<NodeId, Optional<ByteBuffer>>();
     List<Thread> threads =
         image.get().brokers().stream()
             .map(broker ->
                 Thread.ofVirtual()
-                    .start(() -> answers.put(broker.node(), answer(broker.node(), text))))
+                    .start(
+                        () -> answers.put(broker.node(), answer(broker.node(), text, timeoutsMs))))
             .toList();
     for (Thread each : threads) {
       try {
@@ -107,10 +115,16 @@ public final class AuthorityRollout implements CertificateAuthorities {
     return told;
   }
 
-  private Optional<ByteBuffer> answer(NodeId node, byte[] text) {
+  private Optional<ByteBuffer> answer(NodeId node, byte[] text, List<Long> timeoutsMs) {
     ByteBuffer request =
         ByteBuffer.allocate(2 + text.length).putShort(PeerApiKey.AUTHORITIES).put(text).flip();
-    return client.answer(node, request, ANSWER_MS);
+    for (long timeoutMs : timeoutsMs) {
+      Optional<ByteBuffer> response = client.answer(node, request.duplicate(), timeoutMs);
+      if (response.isPresent()) {
+        return response;
+      }
+    }
+    return Optional.empty();
   }
 
   private static String reasons(Told told) {
