@@ -1,6 +1,7 @@
 package io.dure.cli;
 
 import io.dure.base.ShellWord;
+import io.dure.pki.PrivateFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,7 +65,7 @@ public final class BrokerProcess {
                 plan.console()));
     command.addAll(plan.membership());
     try {
-      Files.createDirectories(plan.data());
+      PrivateFiles.makeFolder(plan.data());
       Process process =
           new ProcessBuilder(command)
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -3,9 +3,9 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.pki.AdminFiles;
+import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityFolder;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -33,7 +33,7 @@ record LocalSecurity(Path first) {
     }
     try {
       for (Path each : folders) {
-        Files.createDirectories(each);
+        PrivateFiles.makeFolder(each);
       }
       if (!source.exists()) {
         source.found(Instant.now());

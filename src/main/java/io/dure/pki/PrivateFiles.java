@@ -14,7 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Writes files that only this process's user may read, from their first moment on. */
-final class PrivateFiles {
+public final class PrivateFiles {
   private static final FileAttribute<Set<PosixFilePermission>> FILE = only("rw-------");
   private static final FileAttribute<Set<PosixFilePermission>> FOLDER = only("rwx------");
 
@@ -24,10 +24,23 @@ final class PrivateFiles {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
   }
 
-  static void makeFolder(Path folder) throws IOException {
+  /** Creates a directory with mode 700, durably, unless it exists. Parents get the usual mode. */
+  public static void makeFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
-      Files.createDirectory(folder, FOLDER);
+      Files.createDirectories(folder.toAbsolutePath().resolveSibling(""));
+      Files.createDirectories(folder, FOLDER);
+      flushParent(folder);
     }
+  }
+
+  /** Whether every user of the machine may enter the directory and all directories above it. */
+  public static boolean isOpenToOthers(Path folder) throws IOException {
+    for (Path each = folder.toRealPath(); each != null; each = each.getParent()) {
+      if (!Files.getPosixFilePermissions(each).contains(PosixFilePermission.OTHERS_EXECUTE)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Replaces a file in one step; durable on return. Its folder must exist. */
@@ -44,6 +57,11 @@ final class PrivateFiles {
       out.force(true);
     }
     Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    flushParent(file);
+  }
+
+  /** Makes it durable that a file or directory was created, renamed or deleted. */
+  static void flushParent(Path file) throws IOException {
     try (FileChannel names = FileChannel.open(file.toAbsolutePath().getParent())) {
       names.force(true);
     }

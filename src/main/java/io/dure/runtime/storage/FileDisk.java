@@ -26,7 +26,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,6 +50,8 @@ public final class FileDisk implements Disk, AutoCloseable {
    */
   private static final long SPACE_FOR_A_FILE = 1 << 20;
 
+  private static final int USUAL_BLOCK_BYTES = 4_096;
+
   private final Path root;
   private final FileChannel lockChannel;
   private final FileLock lock;
@@ -63,14 +67,14 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   /**
-   * Opens and locks {@code folder}, and creates it if necessary.
+   * Opens and locks {@code folder}, and creates it with mode 700 if necessary.
    *
    * @throws DiskException if it cannot be used, or another process uses it
    */
   public static FileDisk open(Path folder) {
     Path root = folder.toAbsolutePath().normalize();
     try {
-      makeDurably(root);
+      makeDurably(root, ownerOnly(root));
       FileChannel channel =
           FileChannel.open(
               root.resolve(LOCK_NAME), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -83,8 +87,17 @@ public final class FileDisk implements Disk, AutoCloseable {
     }
   }
 
-  /** Creates a folder with its parents, durably. */
-  private static void makeDurably(Path folder) throws IOException {
+  /** Mode 700, where the file system has modes: the directory holds records and credentials. */
+  private static FileAttribute<?>[] ownerOnly(Path folder) {
+    return folder.getFileSystem().supportedFileAttributeViews().contains("posix")
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))
+        }
+        : new FileAttribute<?>[0];
+  }
+
+  /** Creates a directory with its parents, durably. The parents do not get the attributes. */
+  private static void makeDurably(Path folder, FileAttribute<?>... attributes) throws IOException {
     if (Files.isDirectory(folder)) {
       return;
     }
@@ -92,7 +105,7 @@ public final class FileDisk implements Disk, AutoCloseable {
     if (parent != null) {
       makeDurably(parent);
     }
-    Files.createDirectories(folder);
+    Files.createDirectories(folder, attributes);
     if (parent != null) {
       try (FileChannel names = FileChannel.open(parent, StandardOpenOption.READ)) {
         names.force(true);
@@ -169,11 +182,20 @@ public final class FileDisk implements Disk, AutoCloseable {
   }
 
   /** Block size of the file system. It is read once, because that reads all mounts. */
-  private int blockBytes() throws IOException {
+  private int blockBytes() {
     if (blockBytes == 0) {
-      blockBytes = (int) Files.getFileStore(root).getBlockSize();
+      blockBytes = blockBytesOf(root);
     }
     return blockBytes;
+  }
+
+  /** Returns the usual size if the file system is not among the mounts, as in a chroot. */
+  static int blockBytesOf(Path path) {
+    try {
+      return (int) Files.getFileStore(path).getBlockSize();
+    } catch (IOException | UnsupportedOperationException unknown) {
+      return USUAL_BLOCK_BYTES;
+    }
   }
 
   private interface Opening<T> {

@@ -7,6 +7,7 @@ import io.dure.base.Endpoint;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.Authorities;
 import io.dure.pki.JoinToken;
+import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityFolder;
 import io.dure.server.ConfigException;
 import io.dure.wire.JoinRequest;
@@ -69,6 +70,13 @@ public final class NodeSecurity {
         } else {
           password = Optional.of(found(folder, clock));
         }
+      }
+      if (PrivateFiles.isOpenToOthers(data)) {
+        log.warn(
+            "every user of this machine can read the records and password hashes in {}; restrict"
+                + " it: chmod 700 {}",
+            data,
+            data);
       }
       return new NodeSecurity(data, folder.authorities(), clock, password);
     } catch (IOException | GeneralSecurityException e) {

@@ -1,0 +1,48 @@
+package io.dure.runtime.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.pki.PrivateFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a data directory is created and inspected. */
+class DataDirectoryModeTest {
+  @TempDir private Path parent;
+
+  private static String mode(Path path) throws Exception {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+  }
+
+  @Test
+  void newDirectoryIsPrivateAndItsNewParentsAreNot() throws Exception {
+    FileDisk.open(parent.resolve("a/data")).close();
+    PrivateFiles.makeFolder(parent.resolve("b/data"));
+
+    String usual = mode(Files.createDirectory(parent.resolve("usual")));
+    assertThat(mode(parent.resolve("a/data"))).isEqualTo("rwx------");
+    assertThat(mode(parent.resolve("b/data"))).isEqualTo("rwx------");
+    assertThat(mode(parent.resolve("a"))).isEqualTo(usual);
+    assertThat(mode(parent.resolve("b"))).isEqualTo(usual);
+  }
+
+  @Test
+  void existingDirectoryKeepsItsMode() throws Exception {
+    Path data = Files.createDirectory(parent.resolve("data"));
+    Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-xr-x"));
+
+    FileDisk.open(data).close();
+
+    assertThat(mode(data)).isEqualTo("rwxr-xr-x");
+    assertThat(PrivateFiles.isOpenToOthers(data)).as("below a private directory").isFalse();
+    assertThat(PrivateFiles.isOpenToOthers(parent.getRoot())).isTrue();
+  }
+
+  @Test
+  void blockSizeOfUnknownFileSystemIsTheUsualOne() {
+    assertThat(FileDisk.blockBytesOf(parent.resolve("missing"))).isEqualTo(4_096);
+  }
+}
