@@ -81,7 +81,7 @@ final class CaCommand {
     /** As {@link #after}, for a step that takes an authority. */
     static Trusted after(String step, String name, ClusterOptions cluster)
         throws ExecutionException, InterruptedException {
-      if (!name.matches("\\w{1,64}")) {
+      if (!name.matches("[\\w.-]+")) {
         throw new CommandException(
             "%s is no name of an authority; %s ca show names them".formatted(name, DURE));
       }

@@ -111,9 +111,17 @@ public final class ClusterAuthority {
     return signature.verify(signed);
   }
 
-  /** The random part of the certificate's name, which tells people the authority. */
+  /**
+   * The name by which operators refer to the CA: the part of its subject after {@link #SUBJECT}. It
+   * consists of letters, digits, underscores, dots and dashes, also for a CA that was made
+   * elsewhere.
+   */
   public String name() {
-    return certificate.getSubjectX500Principal().getName().replace(SUBJECT, "");
+    return certificate
+        .getSubjectX500Principal()
+        .getName()
+        .replace(SUBJECT, "")
+        .replaceAll("[^\\w.-]", "_");
   }
 
   public String certificatePem() throws GeneralSecurityException {

@@ -151,6 +151,17 @@ final class SecureSettings {
     return String.join(",", secured);
   }
 
+  /** Rejects a listener that {@code listener.security.protocol.map} leaves without TLS. */
+  static void requireTls(Config config) throws ConfigException {
+    for (ListenerConfig listener : config.listeners()) {
+      if (listener.tls().isEmpty()) {
+        throw new ConfigException(
+            "listener %s uses %s, but a secure node takes encrypted connections only; map it to SASL_SSL in listener.security.protocol.map"
+                .formatted(listener.name(), listener.protocol()));
+      }
+    }
+  }
+
   /** The token that was given, itself or in a file; empty if there is none. */
   static Optional<JoinToken> token(Config config) throws ConfigException {
     String given = config.isGiven(JOIN_TOKEN) ? config.get(JOIN_TOKEN) : "";

@@ -47,6 +47,7 @@ final class ServerSecurity {
     if (!config.get(SecureSettings.SECURE)) {
       return new ServerSecurity(config, Optional.empty());
     }
+    SecureSettings.requireTls(config);
     Optional<MetaProperties> owner = DataFolder.owner(disk, disk.root().toString());
     NodeSecurity security =
         NodeSecurity.open(

@@ -8,6 +8,8 @@ import io.dure.pki.Authorities;
 import io.dure.pki.ClusterAuthority;
 import io.dure.pki.JoinToken;
 import io.dure.pki.SecurityFolder;
+import io.dure.runtime.loop.SystemClock;
+import io.dure.runtime.storage.FileDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -111,6 +113,27 @@ class SecureSettingsTest {
     makeSecure();
     assertRefused("secure by its data folder", "-c", "secure=false");
     assertThat(config("--join", "10.0.0.1:9092").get(SecureSettings.SECURE)).isTrue();
+  }
+
+  @Test
+  void namedListenerWithoutTlsIsRejectedBeforeACaIsCreated() throws Exception {
+    for (String protocol : List.of("SASL_PLAINTEXT", "PLAINTEXT")) {
+      Config config =
+          config(
+              "--secure",
+              "-c",
+              "listeners=IN://127.0.0.1:9092,OUT://127.0.0.1:9094",
+              "-c",
+              "inter.broker.listener.name=IN",
+              "-c",
+              "listener.security.protocol.map=IN:SASL_SSL,OUT:" + protocol);
+      try (FileDisk disk = FileDisk.open(data)) {
+        assertThatThrownBy(() -> ServerSecurity.open(config, disk, new SystemClock()))
+            .isInstanceOf(ConfigException.class)
+            .hasMessageContaining("listener OUT uses " + protocol);
+      }
+    }
+    assertThat(SecurityFolder.in(data).exists()).isFalse();
   }
 
   private void assertRefused(String reason, String... flags) {

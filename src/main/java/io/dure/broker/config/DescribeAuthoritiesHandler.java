@@ -33,7 +33,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 public final class DescribeAuthoritiesHandler
     implements Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
   private static final Pattern NAME =
-      Pattern.compile("authorities(\\.add|\\.(use|drop)\\.\\w{1,64})?");
+      Pattern.compile("authorities(\\.add|\\.(use|drop)\\.[\\w.-]{1,1000})?");
 
   private final CertificateAuthorities authorities;
   private final Executor blocking;
@@ -60,7 +60,7 @@ public final class DescribeAuthoritiesHandler
     DescribeConfigsResult result = DescribeBalanceApi.found(request.resources().getFirst());
     var response = new DescribeConfigsResponseData();
     response.results().add(result);
-    List<String> words = List.of(result.resourceName().split("\\."));
+    List<String> words = List.of(result.resourceName().split("\\.", 3));
     Step step = words.size() > 1 ? Step.valueOf(words.get(1).toUpperCase(Locale.ROOT)) : Step.SHOW;
     Optional<Denial> denial =
         Denial.onCluster(
