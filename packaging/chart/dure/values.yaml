@@ -23,7 +23,9 @@ settings: {}
 # Further variables of the brokers, such as DURE_JVM_OPTS, as Kubernetes writes them.
 env: []
 
-# Half of the memory is for the Java heap and the program, the rest holds recent records.
+# The share of the memory limit that the Java heap may use. The rest is for the JVM itself and the page cache.
+heapPercent: 40
+
 resources:
   requests:
     cpu: 500m

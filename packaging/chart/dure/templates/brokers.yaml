@@ -67,6 +67,8 @@ spec:
               else
                 export DURE_JOIN="$MEMBERS"
               fi
+              # An -Xmx in DURE_JVM_OPTS overrides this.
+              [ -n "${KAFKA_HEAP_OPTS:-}" ] || export DURE_JVM_OPTS="-XX:MaxRAMPercentage={{ .Values.heapPercent | default 40 }} ${DURE_JVM_OPTS:-}"
               {{- if .Values.secure }}
               export DURE_SECURE_HOSTS="{{ .Release.Name }},{{ .Release.Name }}.{{ .Release.Namespace }},{{ .Release.Name }}.{{ $domain }}"
               # A broker with a certificate authority in its data folder is secure, and stays so.
