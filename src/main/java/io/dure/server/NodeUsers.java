@@ -1,6 +1,8 @@
 package io.dure.server;
 
+import io.dure.base.Identity;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.CredentialsImage;
 import io.dure.net.BrokerRights;
 import io.dure.net.login.StoredPasswords;
 import io.dure.runtime.Node;
@@ -10,7 +12,9 @@ import io.dure.security.Decision;
 import io.dure.security.ResourceType;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
+import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +23,10 @@ import java.util.function.Supplier;
  */
 final class NodeUsers implements StoredPasswords {
   private final Supplier<Optional<Node>> node;
+
+  private record Names(CredentialsImage of, List<String> users) {}
+
+  private volatile Names names = new Names(ClusterImage.EMPTY.credentials(), List.of());
 
   NodeUsers(Supplier<Optional<Node>> node) {
     this.node = node;
@@ -31,6 +39,22 @@ final class NodeUsers implements StoredPasswords {
   @Override
   public Optional<ScramCredential> of(ScramMechanism mechanism, String user) {
     return image().credentials().of(mechanism, user);
+  }
+
+  @Override
+  public List<String> users() {
+    CredentialsImage credentials = image().credentials();
+    Names cached = names;
+    if (!Identity.same(cached.of(), credentials)) {
+      cached = new Names(credentials, credentials.users());
+      names = cached;
+    }
+    return cached.users();
+  }
+
+  @Override
+  public Optional<UUID> clusterId() {
+    return image().clusterId();
   }
 
   @Override

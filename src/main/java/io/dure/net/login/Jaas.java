@@ -47,6 +47,7 @@ record Jaas(Map<String, String> options) {
   /**
    * @throws GeneralSecurityException with a text for the operator, which shows no password
    */
+  @SuppressWarnings("UnusedException") // it may quote a password
   static Jaas read(Mechanism mechanism, String text) throws GeneralSecurityException {
     String key = mechanism.saslName().toLowerCase(Locale.ROOT) + ".sasl.jaas.config";
     AppConfigurationEntry entry;
@@ -57,17 +58,25 @@ record Jaas(Map<String, String> options) {
               .configurationEntries()
               .getFirst();
     } catch (KafkaException | IllegalArgumentException e) {
-      throw new GeneralSecurityException(key + " cannot be read: " + e.getMessage(), e);
+      // Neither the parser's message nor the exception is passed on: they quote parts of the text.
+      throw new GeneralSecurityException(
+          "%s cannot be read; write %s required NAME=\"VALUE\" …; with one login module, double quotes around each value, and a semicolon at the end"
+              .formatted(key, MODULES.getOrDefault(mechanism, "")));
     }
     String module = MODULES.getOrDefault(mechanism, "");
     if (!entry.getLoginModuleName().equals(module)) {
       throw new GeneralSecurityException(
           "%s names %s, but classes of one's own are not loaded; write %s required …;"
-              .formatted(key, entry.getLoginModuleName(), module));
+              .formatted(key, shown(entry.getLoginModuleName()), module));
     }
     var options = new HashMap<String, String>();
     entry.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
     return new Jaas(options);
+  }
+
+  /** In a malformed text, the first word may be a password. */
+  private static String shown(String module) {
+    return module.matches("([a-z]\\w*\\.)+[A-Z]\\w*Module") ? module : "another login module";
   }
 
   /** PLAIN's users with their passwords: {@code user_NAME="PASSWORD"}. */

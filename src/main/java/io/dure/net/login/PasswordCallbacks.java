@@ -75,8 +75,12 @@ final class PasswordCallbacks implements LoginCallbacks {
   /** Names only users who exist: a client may have sent a password in place of the name. */
   @Override
   public String failure() {
-    return passwords.has(user)
-        ? "the password of user " + user + " is wrong"
-        : "there is no such user";
+    if (!passwords.has(user)) {
+      return "there is no such user";
+    }
+    return mechanism.scram().filter(hash -> !passwords.has(hash, user)).isPresent()
+        ? "user %s has no password for this mechanism; set one, or use another sasl.mechanism"
+            .formatted(user)
+        : "the password of user " + user + " is wrong";
   }
 }

@@ -19,6 +19,11 @@ import org.apache.kafka.common.security.authenticator.SaslInternalConfigs;
 final class SaslExchange {
   private static final byte[] NOTHING = new byte[0];
 
+  private static final String WRONG_NONCE =
+      "the client's final SCRAM message does not repeat the broker's nonce exactly, so the password"
+          + " was not checked. librdkafka before 2.6.1 has this bug: upgrade the client, or set"
+          + " sasl.mechanism=PLAIN if the listener has TLS and allows it";
+
   private final Mechanism mechanism;
   private final SaslServer server;
   private final LoginCallbacks callbacks;
@@ -35,8 +40,9 @@ final class SaslExchange {
 
     /**
      * @param message for the client; says nothing about who exists
+     * @param cause for the log
      */
-    record Wrong(String message) implements Result {}
+    record Wrong(String message, String cause) implements Result {}
 
     record Undecided() implements Result {}
   }
@@ -75,7 +81,7 @@ final class SaslExchange {
                   new SaslAuthenticateResponseData()
                       .setAuthBytes(last)
                       .setSessionLifetimeMs(request.version() > 0 ? lifetimeMs : 0)));
-      case Result.Wrong(String message) ->
+      case Result.Wrong(String message, String cause) ->
           new LoginStep.Fail(
               Optional.of(
                   answer(
@@ -83,7 +89,7 @@ final class SaslExchange {
                       new SaslAuthenticateResponseData()
                           .setErrorCode(WireError.SASL_AUTHENTICATION_FAILED.code())
                           .setErrorMessage(message))),
-              reason());
+              reason(cause));
       case Result.Undecided _ -> undecided();
     };
   }
@@ -99,7 +105,8 @@ final class SaslExchange {
       case Result.Challenge(byte[] next) -> new LoginStep.Answer(bare(next));
       case Result.Done(byte[] last, Session session, long _) ->
           new LoginStep.Complete(session, bare(last));
-      case Result.Wrong _ -> new LoginStep.Fail(Optional.empty(), reason());
+      case Result.Wrong(String _, String cause) ->
+          new LoginStep.Fail(Optional.empty(), reason(cause));
       case Result.Undecided _ -> undecided();
     };
   }
@@ -114,18 +121,34 @@ final class SaslExchange {
       byte[] next = Optional.ofNullable(server.evaluateResponse(token)).orElse(NOTHING);
       return server.isComplete() ? complete(next) : new Result.Challenge(next);
     } catch (SaslAuthenticationException e) {
-      return wrong(String.valueOf(e.getMessage()));
+      return wrong(String.valueOf(e.getMessage()), e);
     } catch (SaslException e) {
+      if (String.valueOf(e.getMessage()).startsWith("Invalid client nonce")) {
+        return new Result.Wrong("Authentication failed: " + WRONG_NONCE, WRONG_NONCE);
+      }
       return wrong(
           "Authentication failed during %s due to invalid credentials with SASL mechanism %s"
               .formatted(
                   before.isPresent() ? "re-authentication" : "authentication",
-                  mechanism.saslName()));
+                  mechanism.saslName()),
+          e);
     }
   }
 
-  private Result wrong(String message) {
-    return callbacks.isUndecided() ? new Result.Undecided() : new Result.Wrong(message);
+  private Result wrong(String message, Exception failure) {
+    return callbacks.isUndecided()
+        ? new Result.Undecided()
+        : new Result.Wrong(message, cause(String.valueOf(failure.getMessage())));
+  }
+
+  /** Classifies the library's message, which is not logged because it may quote the client. */
+  private String cause(String message) {
+    if (message.startsWith("Invalid SCRAM") || message.startsWith("Invalid SASL/PLAIN")) {
+      return "the client's message is malformed";
+    }
+    return message.startsWith("Authentication failed: Client requested an authorization id")
+        ? "the client requests an authorization id that differs from its user name"
+        : callbacks.failure();
   }
 
   private Result complete(byte[] last) {
@@ -133,7 +156,8 @@ final class SaslExchange {
     if (before.isPresent() && !before.get().user().equals(user)) {
       return new Result.Wrong(
           "Cannot change principals during re-authentication from User.%s: User.%s"
-              .formatted(before.get().user(), user));
+              .formatted(before.get().user(), user),
+          "the client re-authenticates as another user");
     }
     OptionalLong lifetimeMs = lifetimeMs();
     OptionalLong endsMs =
@@ -155,8 +179,8 @@ final class SaslExchange {
     return maxSessionMs > 0 ? OptionalLong.of(maxSessionMs) : OptionalLong.empty();
   }
 
-  private String reason() {
-    return "the login by %s failed: %s".formatted(mechanism.saslName(), callbacks.failure());
+  private String reason(String cause) {
+    return "the login by %s failed: %s".formatted(mechanism.saslName(), cause);
   }
 
   private static LoginStep.Outcome undecided() {

@@ -1,16 +1,14 @@
 package io.dure.net.login;
 
 import io.dure.security.ScramMechanism;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.security.scram.ScramCredential;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
@@ -28,44 +26,30 @@ public final class UserPasswords {
     UNDECIDED
   }
 
-  private static final int ITERATIONS = 4_096;
-
   private final Map<String, String> configured;
   private final Optional<BrokerAccount> brokers;
-  private final Map<ScramMechanism, ScramCredential> ofBrokers =
-      new EnumMap<>(ScramMechanism.class);
-  private final StoredPasswords stored;
 
-  /** Makes up the credentials of users who do not exist: the same ones each time. */
-  private final byte[] secret = new byte[32];
+  /** The last credentials computed for the brokers' account. */
+  private final Map<ScramMechanism, ScramCredential> ofBrokers = new ConcurrentHashMap<>();
+
+  private final StoredPasswords stored;
+  private final MockCredentials mocks;
 
   /**
    * @param configured passwords by user, for PLAIN
    * @param brokers the user as which brokers log in
    */
   UserPasswords(
-      Map<String, String> configured, Optional<BrokerAccount> brokers, StoredPasswords stored)
-      throws GeneralSecurityException {
+      Map<String, String> configured, Optional<BrokerAccount> brokers, StoredPasswords stored) {
     this.configured = Map.copyOf(configured);
     this.brokers = brokers;
     this.stored = stored;
-    new SecureRandom().nextBytes(secret);
-    if (brokers.isPresent()) {
-      for (ScramMechanism mechanism : ScramMechanism.values()) {
-        ofBrokers.put(
-            mechanism,
-            formatter(mechanism).generateCredential(brokers.get().password(), ITERATIONS));
-      }
-    }
+    this.mocks = new MockCredentials(stored);
   }
 
   /** The users whose passwords are stored, for a node whose listeners ask for no logins. */
   public static UserPasswords of(StoredPasswords stored) {
-    try {
-      return new UserPasswords(Map.of(), Optional.empty(), stored);
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("nothing is computed without settings", e);
-    }
+    return new UserPasswords(Map.of(), Optional.empty(), stored);
   }
 
   private static ScramFormatter formatter(ScramMechanism mechanism)
@@ -96,6 +80,11 @@ public final class UserPasswords {
       stored.of(mechanism, user).ifPresent(each -> keys.append(each.storedKey()).append(' '));
     }
     return Optional.of(keys.toString());
+  }
+
+  /** Whether the user has a password that a login by SCRAM can use. */
+  boolean has(ScramMechanism mechanism, String user) {
+    return isBroker(user) || stored.of(mechanism, user).isPresent();
   }
 
   private boolean isBroker(String user) {
@@ -135,7 +124,9 @@ public final class UserPasswords {
       }
     }
     if (!hashed) {
-      matches(ScramMechanism.SHA_256, madeUp(ScramMechanism.SHA_256, user), given);
+      for (ScramMechanism mechanism : mocks.mechanisms(user)) {
+        matches(mechanism, mocks.of(mechanism, user), given);
+      }
     }
     return hashed || configured.containsKey(user) || stored.areKnown()
         ? Verdict.WRONG
@@ -167,14 +158,30 @@ public final class UserPasswords {
    */
   Optional<ScramCredential> credential(ScramMechanism mechanism, String user, boolean ofBroker)
       throws GeneralSecurityException {
-    Optional<ScramCredential> own =
-        Optional.ofNullable(ofBrokers.get(mechanism)).filter(_ -> isBroker(user));
-    if (ofBroker && own.isPresent()) {
-      return own;
+    // Computed for every user, so that the response time does not reveal which ones exist.
+    ScramCredential mock = mocks.of(mechanism, user);
+    Optional<ScramCredential> found = stored.of(mechanism, user).map(UserPasswords::decode);
+    if (isBroker(user) && (ofBroker || found.isEmpty())) {
+      return Optional.of(ofBrokers(mechanism, mock));
     }
-    Optional<ScramCredential> found =
-        stored.of(mechanism, user).map(UserPasswords::decode).or(() -> own);
-    return found.isPresent() || !stored.areKnown() ? found : Optional.of(madeUp(mechanism, user));
+    return found.isPresent() || !stored.areKnown() ? found : Optional.of(mock);
+  }
+
+  /** The brokers' password, with the salt and iterations that its name would get if unknown. */
+  private ScramCredential ofBrokers(ScramMechanism mechanism, ScramCredential mock)
+      throws GeneralSecurityException {
+    ScramCredential last = ofBrokers.get(mechanism);
+    if (last == null
+        || last.iterations() != mock.iterations()
+        || !Arrays.equals(last.salt(), mock.salt())) {
+      ScramFormatter formatter = formatter(mechanism);
+      byte[] salted =
+          formatter.saltedPassword(
+              brokers.orElseThrow().password(), mock.salt(), mock.iterations());
+      last = formatter.generateCredential(mock.salt(), salted, mock.iterations());
+      ofBrokers.put(mechanism, last);
+    }
+    return last;
   }
 
   private static ScramCredential decode(io.dure.security.ScramCredential stored) {
@@ -184,19 +191,5 @@ public final class UserPasswords {
         base64.decode(stored.storedKey()),
         base64.decode(stored.serverKey()),
         stored.iterations());
-  }
-
-  private ScramCredential madeUp(ScramMechanism mechanism, String user)
-      throws GeneralSecurityException {
-    ScramFormatter formatter = formatter(mechanism);
-    byte[] key = formatter.hmac(secret, user.getBytes(StandardCharsets.UTF_8));
-    // Kafka's tools make such salts: 130 random bits as text.
-    byte[] bits = Arrays.copyOf(formatter.hmac(key, new byte[] {0}), 17);
-    String salt = new BigInteger(1, bits).shiftRight(6).toString(Character.MAX_RADIX);
-    return new ScramCredential(
-        salt.getBytes(StandardCharsets.UTF_8),
-        formatter.hmac(key, new byte[] {1}),
-        formatter.hmac(key, new byte[] {2}),
-        ITERATIONS);
   }
 }

@@ -5,6 +5,8 @@ import io.dure.broker.NodeClient;
 import io.dure.pki.AdminFiles;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -19,7 +21,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 /** The user {@code admin} in the cluster, changed by the requests that clients make. */
 public final class AdminAccount {
   private static final int ITERATIONS = 8_192;
-  private static final int SALT_BYTES = 24;
+  private static final int SALT_BITS = 130;
   private static final long ANSWER_MS = 5_000;
 
   private final NodeClient client;
@@ -73,8 +75,11 @@ public final class AdminAccount {
 
   private static ScramCredentialUpsertion credential(
       String user, ScramMechanism mechanism, String password) {
-    byte[] salt = new byte[SALT_BYTES];
-    new SecureRandom().nextBytes(salt);
+    // Text, like the salts of all other users.
+    byte[] salt =
+        new BigInteger(SALT_BITS, new SecureRandom())
+            .toString(Character.MAX_RADIX)
+            .getBytes(StandardCharsets.UTF_8);
     return new ScramCredentialUpsertion()
         .setName(user)
         .setMechanism((byte) mechanism.code())

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.kafka.common.security.scram.internals.ScramFormatter;
 
 /** Users for tests: some in settings, some stored as the cluster's metadata would have them. */
@@ -25,6 +26,7 @@ public final class Accounts implements StoredPasswords {
   private Optional<Mechanism> betweenBrokers = Optional.empty();
   private long failureDelayMs = 100;
   private long maxSessionMs;
+  private final UUID clusterId = UUID.randomUUID();
   private volatile boolean known = true;
 
   /** PLAIN's users, given as name and password in turn. */
@@ -69,6 +71,10 @@ public final class Accounts implements StoredPasswords {
     return this;
   }
 
+  void store(ScramMechanism mechanism, String user, ScramCredential credential) {
+    stored.put(List.of(mechanism, user), credential);
+  }
+
   /** Lets clients log in by tokens, too. */
   public Accounts tokens(Map<String, String> settings) {
     tokens = settings;
@@ -104,6 +110,16 @@ public final class Accounts implements StoredPasswords {
   @Override
   public Optional<ScramCredential> of(ScramMechanism mechanism, String user) {
     return known ? Optional.ofNullable(stored.get(List.of(mechanism, user))) : Optional.empty();
+  }
+
+  @Override
+  public List<String> users() {
+    return stored.keySet().stream().map(key -> key.get(1).toString()).distinct().sorted().toList();
+  }
+
+  @Override
+  public Optional<UUID> clusterId() {
+    return known ? Optional.of(clusterId) : Optional.empty();
   }
 
   @Override

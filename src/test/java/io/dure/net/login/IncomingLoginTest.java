@@ -1,7 +1,9 @@
 package io.dure.net.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.RequestFrame;
 import io.dure.wire.ResponseFrame;
@@ -9,6 +11,7 @@ import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -260,6 +263,99 @@ class IncomingLoginTest {
 
     assertThat(challenges.get(0)).isEqualTo(challenges.get(1)).endsWith("i=4096");
     assertThat(challenges.get(2)).isNotEqualTo(challenges.get(0));
+  }
+
+  private static String text(LoginStep step) {
+    byte[] token = authenticated(((LoginStep.Answer) step).frame()).authBytes();
+    return new String(token, StandardCharsets.UTF_8);
+  }
+
+  /** Salt and iterations, from a broker that has just started. */
+  private String challenge(String mechanism, String user) throws Exception {
+    byte[] first = ("n,,n=" + user + ",r=abc").getBytes(StandardCharsets.UTF_8);
+    return text(logIn(mechanism, first)).replaceFirst("r=[^,]*,", "");
+  }
+
+  private static byte[] salt(String challenge) {
+    return Base64.getDecoder().decode(challenge.substring(2, challenge.indexOf(',')));
+  }
+
+  @Test
+  void unknownUserGetsTheIterationsOfStoredOnesAndTheSameSaltFromEveryBroker() throws Exception {
+    accounts.brokers(Mechanism.SCRAM_SHA_512, "broker", "between us");
+    for (String user : List.of("bob", "nobody", "broker")) {
+      String challenge = challenge("SCRAM-SHA-512", user);
+      assertThat(challenge)
+          .as(user)
+          .endsWith("i=16384")
+          .isEqualTo(challenge("SCRAM-SHA-512", user));
+      assertThat(new String(salt(challenge), StandardCharsets.UTF_8)).matches("[0-9a-z]{20,26}");
+      assertThat(salt(challenge("SCRAM-SHA-256", user))).isNotEqualTo(salt(challenge));
+    }
+  }
+
+  @Test
+  void unknownUserGetsABinarySaltWhereStoredOnesHaveOne() throws Exception {
+    accounts = new Accounts();
+    String binary = Base64.getEncoder().encodeToString(new byte[24]);
+    accounts.store(ScramMechanism.SHA_256, "admin", new ScramCredential(binary, "", "", 8_192));
+
+    String challenge = challenge("SCRAM-SHA-256", "nobody");
+
+    assertThat(challenge).endsWith("i=8192");
+    assertThat(new String(salt(challenge), StandardCharsets.ISO_8859_1))
+        .hasSize(24)
+        .doesNotMatch("[0-9a-z]*");
+  }
+
+  @Test
+  void repeatedClientNonceIsReportedWithItsRemedyAndNotAsWrongPassword() throws Exception {
+    for (String user : List.of("bob", "nobody")) {
+      IncomingLogin login = accounts.logins().begin();
+      step(login, handshake("SCRAM-SHA-256", 1));
+      String first =
+          text(step(login, token(("n,,n=" + user + ",r=abc").getBytes(StandardCharsets.UTF_8))));
+      String last = "c=biws,r=abc" + first.substring(2, first.indexOf(',')) + ",p=AAAA";
+
+      LoginStep failed = step(login, token(last.getBytes(StandardCharsets.UTF_8)));
+
+      assertThat(List.of(failure(failed).errorMessage(), ((LoginStep.Fail) failed).reason()))
+          .allSatisfy(each ->
+              assertThat(each)
+                  .contains("librdkafka before 2.6.1", "sasl.mechanism=PLAIN")
+                  .doesNotContain("wrong", "invalid credentials"));
+    }
+  }
+
+  @Test
+  void logDoesNotCallAPasswordWrongThatWasCorrectOrNotChecked() throws Exception {
+    byte[] asBob = "bob\0alice\0wonder".getBytes(StandardCharsets.UTF_8);
+    byte[] garbage = "s3cret".getBytes(StandardCharsets.UTF_8);
+
+    assertThat(reason(logIn("PLAIN", asBob))).contains("authorization id");
+    assertThat(reason(logIn("PLAIN", garbage))).endsWith("malformed");
+    assertThat(reason(logIn("SCRAM-SHA-256", garbage))).endsWith("malformed");
+    assertThat(reason(logIn(Mechanism.SCRAM_SHA_256, "alice", "wonder")))
+        .contains("no password for this mechanism");
+  }
+
+  private static String reason(LoginStep step) {
+    return ((LoginStep.Fail) step).reason();
+  }
+
+  @Test
+  void malformedJaasConfigIsNotQuoted() {
+    String module = "org.apache.kafka.common.security.plain.PlainLoginModule";
+    for (String text :
+        List.of(
+            module + " required username=a password=top s3cret;",
+            module + " s3cret;",
+            "s3cret required;")) {
+      assertThatThrownBy(() -> Jaas.read(Mechanism.PLAIN, text))
+          .hasMessageContaining(module + " required")
+          .hasMessageNotContaining("s3cret")
+          .hasNoCause();
+    }
   }
 
   @Test
