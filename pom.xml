@@ -113,12 +113,11 @@
       <version>${archunit.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Checks the tokens of logins by OAUTHBEARER; kafka-clients uses it and leaves it to its users. -->
+    <!-- Checks the tokens of logins by OAUTHBEARER. -->
     <dependency>
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
       <version>${jose4j.version}</version>
-      <scope>runtime</scope>
     </dependency>
     <!-- What kafka-clients reads messages from JSON with (./dev compare). -->
     <dependency>

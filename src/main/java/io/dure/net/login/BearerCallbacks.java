@@ -7,8 +7,6 @@ import java.util.Optional;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
-import org.apache.kafka.common.security.oauthbearer.JwtValidator;
-import org.apache.kafka.common.security.oauthbearer.JwtValidatorException;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerExtensionsValidatorCallback;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback;
 
@@ -16,15 +14,6 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallback
 final class BearerCallbacks implements LoginCallbacks {
   /** What a client is told, as the standard has it (RFC 7628). */
   private static final String INVALID = "invalid_token";
-
-  /** Reasons by words in the message of the library, which may contain the token itself. */
-  private static final Map<String, String> REASONS =
-      Map.of(
-          "no longer valid", "it has expired",
-          "Audience", "it is for another audience than sasl.oauthbearer.expected.audience",
-          "Issuer", "it is of another issuer than sasl.oauthbearer.expected.issuer",
-          "invalid signature", "its signature is wrong",
-          "verification key", "its key is none of the issuer's");
 
   private final BearerTokens tokens;
   private boolean undecided;
@@ -54,21 +43,17 @@ final class BearerCallbacks implements LoginCallbacks {
   }
 
   private void validate(OAuthBearerValidatorCallback token) throws IOException {
-    Optional<JwtValidator> validator = tokens.validator();
+    Optional<JwtVerifier> validator = tokens.validator();
     if (validator.isEmpty()) {
       undecided = true;
       throw new IOException("the keys of the issuer are not there yet");
     }
-    try {
-      token.token(validator.get().validate(token.tokenValue()));
-    } catch (JwtValidatorException e) {
-      String message = String.valueOf(e.getMessage());
-      REASONS.forEach((words, reason) -> {
-        if (message.contains(words)) {
-          failure = reason;
-        }
-      });
-      token.error(INVALID, null, null);
+    switch (validator.get().verify(token.tokenValue())) {
+      case JwtVerifier.Result.Valid(var valid) -> token.token(valid);
+      case JwtVerifier.Result.Invalid(String reason) -> {
+        failure = reason;
+        token.error(INVALID, null, null);
+      }
     }
   }
 

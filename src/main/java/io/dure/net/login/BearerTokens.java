@@ -10,8 +10,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator;
-import org.apache.kafka.common.security.oauthbearer.JwtValidator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +33,7 @@ final class BearerTokens {
           BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_URLS_CONFIG,
           BrokerSecurityConfigs.ALLOWED_SASL_OAUTHBEARER_FILES_CONFIG);
 
-  private volatile Optional<JwtValidator> validator = Optional.empty();
+  private volatile Optional<JwtVerifier> validator = Optional.empty();
 
   private BearerTokens() {}
 
@@ -71,9 +69,7 @@ final class BearerTokens {
   private void fetchKeys(Map<String, Object> settings, List<AppConfigurationEntry> options) {
     for (int attempt = 0; validator.isEmpty() && !Thread.interrupted(); attempt++) {
       try {
-        var fresh = new BrokerJwtValidator();
-        fresh.configure(settings, Mechanism.OAUTHBEARER.saslName(), options);
-        validator = Optional.of(fresh);
+        validator = Optional.of(new JwtVerifier(settings, options));
         log.info("the keys for logins by OAUTHBEARER are there");
       } catch (RuntimeException e) {
         if (attempt % 12 == 0) {
@@ -96,7 +92,7 @@ final class BearerTokens {
   }
 
   /** Empty until the keys are there. */
-  Optional<JwtValidator> validator() {
+  Optional<JwtVerifier> validator() {
     return validator;
   }
 }

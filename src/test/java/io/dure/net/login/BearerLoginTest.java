@@ -23,6 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Logins with tokens of an issuer, by OAUTHBEARER. */
 class BearerLoginTest {
+  private static final String NEVER = "\"exp\":9000000000";
+
   @TempDir private Path folder;
 
   private static ByteBuffer request(ApiKeys api, ApiMessage body) {
@@ -67,6 +69,9 @@ class BearerLoginTest {
     assertThat(complete.session().principal()).isEqualTo("User:alice");
     assertThat(complete.session().endsMs()).isPresent();
     assertThat(answer(complete.answer()).sessionLifetimeMs()).isBetween(3_000_000L, 3_600_000L);
+    assertThat(logIn(logins.begin(), issuer.withClaims(NEVER + ",\"sub\":\"alice\"")))
+        .as("without iat")
+        .isInstanceOf(LoginStep.Complete.class);
   }
 
   @Test
@@ -80,7 +85,10 @@ class BearerLoginTest {
     refused.put(issuer.token("a", "https://issuer.example", "others", 600), "audience");
     refused.put(issuer.token("a", "https://other.example", "dure", 600), "issuer");
     refused.put(TokenIssuer.create(elsewhere).token("a"), "signature");
-    refused.put(issuer.unsigned("a"), "");
+    refused.put(issuer.unsigned("a"), "no signature");
+    refused.put(issuer.withClaims("\"sub\":\"a\""), "no expiration time");
+    refused.put(issuer.withClaims(NEVER), "no user name in the claim sub");
+    refused.put(issuer.withClaims(NEVER + ",\"sub\":\"a\",\"nbf\":8000000000"), "not valid yet");
     refused.put("abc", "cannot be read");
 
     refused.forEach((token, reason) -> {

@@ -66,7 +66,18 @@ public final class TokenIssuer {
   }
 
   String token(String user, String issuer, String audience, long lifetimeS) throws Exception {
-    String content = content("RS256", user, issuer, audience, lifetimeS);
+    return signed(content("RS256", user, issuer, audience, lifetimeS));
+  }
+
+  /** A token with the right issuer and audience, and these other claims, given as JSON members. */
+  String withClaims(String claims) throws Exception {
+    return signed(
+        base64("{\"alg\":\"RS256\",\"kid\":\"one\"}")
+            + "."
+            + base64("{\"iss\":\"%s\",\"aud\":\"%s\",%s}".formatted(NAME, AUDIENCE, claims)));
+  }
+
+  private String signed(String content) throws Exception {
     Signature signature = Signature.getInstance("SHA256withRSA");
     signature.initSign(key.getPrivate());
     signature.update(content.getBytes(StandardCharsets.US_ASCII));
