@@ -2,6 +2,7 @@ package io.dure.cli;
 
 import io.dure.cli.RightsOptions.Right;
 import io.dure.security.Acl;
+import io.dure.security.IpNetwork;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourceType;
 import java.net.InetAddress;
@@ -31,7 +32,7 @@ final class AclArguments {
   @Option(
       names = "--from",
       paramLabel = "ADDRESS",
-      description = "Only for connections from this IP address.")
+      description = "Only for connections from this IP address or network, such as 10.0.0.0/8.")
   Optional<String> from = Optional.empty();
 
   String principal() {
@@ -68,13 +69,20 @@ final class AclArguments {
         AclWords.pattern(type, isCluster ? "" : exact.get(2)));
   }
 
-  /** Returns an IP address as the brokers write it, which they compare letter by letter. */
+  /**
+   * Returns a network as it was typed, or an IP address as the brokers write it, because they
+   * compare addresses as text.
+   */
   static String address(String text) {
+    if (IpNetwork.isCidr(text) && IpNetwork.parse(text).isPresent()) {
+      return text;
+    }
     try {
       return InetAddress.ofLiteral(text).getHostAddress();
     } catch (IllegalArgumentException e) {
       throw new CommandException(
-          "--from takes an IP address, as brokers compare no names; not " + text);
+          "--from takes an IP address or a network such as 10.0.0.0/8 or fd00::/8, as brokers compare no names; not "
+              + text);
     }
   }
 }

@@ -12,7 +12,8 @@ import java.util.Set;
 /**
  * Whether a user may do something, decided from the rules that the brokers tell as they decide it.
  *
- * @param host the address that the user comes from; {@link Acl#ANY_HOST} for one that no rule names
+ * @param host the address that the user comes from; {@link Acl#ANY_HOST} for one that no rule
+ *     names. For a network, the rules count that cover all of it.
  */
 record AclQuestion(
     String principal, String host, AclOperation operation, ResourcePattern resource) {

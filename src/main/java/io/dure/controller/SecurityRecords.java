@@ -1,7 +1,6 @@
 package io.dure.controller;
 
 import io.dure.base.MemoryAllowance.Growth;
-import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.SecurityLevel;
@@ -39,7 +38,8 @@ final class SecurityRecords {
               "Unable to perform excessively large batch operation: more than %d changes or %d bytes. Send several requests."
                   .formatted(MAX_RECORDS, MAX_BYTES)));
     }
-    return SecurityLevel.obstacle(context.image())
+    return SecurityLevel.of(records)
+        .obstacle(context.image())
         .map(text -> CommandResult.Result.refused(WireError.UNSUPPORTED_VERSION, text))
         .or(() -> context.memoryRejection(Growth.EXTENSION, records));
   }
@@ -54,10 +54,9 @@ final class SecurityRecords {
       return;
     }
     List<MetadataRecord> batch = new ArrayList<>();
-    if (context.image().level(Feature.SECURITY_VERSION) < SecurityLevel.NEEDED) {
-      batch.add(
-          new MetadataRecord.FeatureLevelSet(
-              Feature.SECURITY_VERSION.featureName(), SecurityLevel.NEEDED));
+    SecurityLevel level = SecurityLevel.of(records);
+    if (!level.isReached(context.image())) {
+      batch.add(level.record());
     }
     batch.addAll(records);
     context.append(batch);

@@ -4,7 +4,7 @@ package io.dure.security;
  * One entry of the access lists: allows or denies one operation to a principal.
  *
  * @param principal {@code TYPE:NAME}; {@link #EVERYONE} stands for all principals
- * @param host the client's IP address as text, or {@link #ANY_HOST}
+ * @param host the client's IP address as text, an {@link IpNetwork}, or {@link #ANY_HOST}
  */
 public record Acl(
     ResourcePattern resource,
@@ -21,12 +21,19 @@ public record Acl(
    * describing them. What is denied includes nothing else.
    */
   boolean decides(AclOperation asked, String from) {
-    if (!host.equals(ANY_HOST) && !host.equals(from)) {
-      return false;
-    }
-    return operation == asked
-        || operation == AclOperation.ALL
-        || (permission == PermissionType.ALLOW && implies(asked));
+    boolean applies =
+        operation == asked
+            || operation == AclOperation.ALL
+            || (permission == PermissionType.ALLOW && implies(asked));
+    return applies && (host.equals(ANY_HOST) || host.equals(from) || networkContains(from));
+  }
+
+  /** A malformed network, which an earlier release may have stored, contains no address. */
+  private boolean networkContains(String from) {
+    return IpNetwork.isCidr(host)
+        && IpNetwork.parse(host)
+            .flatMap(network -> IpNetwork.parse(from).filter(network::contains))
+            .isPresent();
   }
 
   private boolean implies(AclOperation asked) {

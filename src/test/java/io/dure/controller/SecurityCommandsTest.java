@@ -2,6 +2,7 @@ package io.dure.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.FeatureRange;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
@@ -140,6 +141,28 @@ class SecurityCommandsTest {
 
     cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
     assertThat(cluster.ask(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
+  }
+
+  @Test
+  void aclForNetworkNeedsLevelTwoOnEveryBroker() {
+    Acl any = acl("a");
+    var network =
+        new Acl(
+            any.resource(), any.principal(), "10.0.0.0/8", any.operation(), PermissionType.DENY);
+    var features = new ArrayList<>(TestCluster.allBut(FEATURE));
+    features.add(new FeatureRange(FEATURE, 0, 1));
+    cluster.registerAs(4, new UUID(4, 4), features);
+    cluster.gone(4);
+
+    assertThat(cluster.ask(create(any))).isEqualTo(new CommandResult.SecurityChanged());
+    assertThat(refusal(cluster.ask(create(network))).message().orElseThrow())
+        .contains("Broker 4", "ACLs for networks");
+    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
+
+    cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
+    assertThat(cluster.ask(create(network))).isEqualTo(new CommandResult.SecurityChanged());
+    cluster.ask(create(acl("b")));
+    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(2);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.dure.broker.security;
 
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
+import io.dure.security.IpNetwork;
 import io.dure.security.PatternType;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
@@ -40,11 +41,19 @@ final class AclCreations {
     if (PermissionType.find(acl.permissionType()).isEmpty()) {
       return Optional.of("Invalid permissionType " + name(acl.permissionType()));
     }
-    return acl.principal().contains(":")
-        ? Optional.empty()
-        : Optional.of(
-            "Could not parse principal from `%s` (no colon is present separating the principal type from the principal name)"
-                .formatted(acl.principal()));
+    if (!acl.principal().contains(":")) {
+      return Optional.of(
+          "Could not parse principal from `%s` (no colon is present separating the principal type from the principal name)"
+              .formatted(acl.principal()));
+    }
+    if (acl.host().isEmpty()) {
+      return Optional.of("Host pattern cannot be null or empty");
+    }
+    return IpNetwork.isCidr(acl.host()) && IpNetwork.parse(acl.host()).isEmpty()
+        ? Optional.of(
+            "Invalid CIDR notation '%.200s': expected an IPv4 address with /0 to /32, or an IPv6 address with /0 to /128"
+                .formatted(acl.host()))
+        : Optional.empty();
   }
 
   private static String name(int code) {

@@ -7,7 +7,9 @@ import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.SecurityLevel;
 import io.dure.security.AclOperation;
+import io.dure.security.IpNetwork;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -71,7 +73,13 @@ public final class CreateAclsApi
 
   @Override
   public AccessRule<CreateAclsRequestData, CreateAclsResponseData> accessRule() {
-    return SecurityRule.of(AclOperation.ALTER, this);
+    return SecurityRule.of(
+        AclOperation.ALTER,
+        this,
+        request ->
+            request.creations().stream().anyMatch(each -> IpNetwork.isCidr(each.host()))
+                ? SecurityLevel.EXTENDED
+                : SecurityLevel.BASIC);
   }
 
   @Override

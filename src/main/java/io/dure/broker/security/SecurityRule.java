@@ -6,6 +6,7 @@ import io.dure.metadata.SecurityLevel;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The rule for requests that store ACLs, credentials or quotas. */
@@ -18,11 +19,17 @@ final class SecurityRule {
    */
   static <Q extends ApiMessage, R extends ApiMessage> AccessRule<Q, R> of(
       AclOperation operation, ForwardedApi<Q, R> api) {
+    return of(operation, api, _ -> SecurityLevel.BASIC);
+  }
+
+  /** The same rule for an API whose requests need different levels. */
+  static <Q extends ApiMessage, R extends ApiMessage> AccessRule<Q, R> of(
+      AclOperation operation, ForwardedApi<Q, R> api, Function<Q, SecurityLevel> level) {
     AccessRule<Q, R> right = AccessRule.onCluster(operation, api);
     return (request, access, image) -> {
       AccessRule.Permitted<Q, R> permitted = right.check(request, access, image);
       Optional<String> obstacle =
-          permitted.request().isEmpty() ? Optional.empty() : SecurityLevel.obstacle(image);
+          permitted.request().isEmpty() ? Optional.empty() : level.apply(request).obstacle(image);
       return obstacle
           .map(text ->
               new AccessRule.Permitted<Q, R>(
