@@ -57,6 +57,7 @@ import io.dure.broker.security.DescribeCredentialsHandler;
 import io.dure.broker.security.DescribeQuotasHandler;
 import io.dure.broker.security.SaslApis;
 import io.dure.broker.security.WithAuthorizer;
+import io.dure.broker.security.WithLogin;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteRecordsHandler;
@@ -200,16 +201,26 @@ public record ApiHandlers(
         .on(ApiKeys.PUSH_TELEMETRY, telemetry.push(broker.blocking()));
     // Logins, access lists and quotas
     boolean hasAuthorizer = broker.authorizer().isPresent();
+    boolean isSecure = broker.joinTokens().isPresent();
+    var createAcls = new CreateAclsApi();
+    var deleteAcls = new DeleteAclsApi();
+    var credentials = new AlterCredentialsApi();
     table
         .on(ApiKeys.SASL_HANDSHAKE, SaslApis::handshake)
         .on(ApiKeys.SASL_AUTHENTICATE, SaslApis::authenticate)
         .blocking(ApiKeys.DESCRIBE_ACLS, new DescribeAclsHandler(cluster, hasAuthorizer))
-        .on(ApiKeys.CREATE_ACLS, WithAuthorizer.of(new CreateAclsApi(), cluster, hasAuthorizer))
-        .on(ApiKeys.DELETE_ACLS, WithAuthorizer.of(new DeleteAclsApi(), cluster, hasAuthorizer))
+        .on(
+            ApiKeys.CREATE_ACLS,
+            WithLogin.of(
+                createAcls, isSecure, WithAuthorizer.of(createAcls, cluster, hasAuthorizer)))
+        .on(
+            ApiKeys.DELETE_ACLS,
+            WithLogin.of(
+                deleteAcls, isSecure, WithAuthorizer.of(deleteAcls, cluster, hasAuthorizer)))
         .on(ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS, new DescribeCredentialsHandler(cluster))
         .on(
             ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            ForwardingHandler.of(new AlterCredentialsApi(), cluster))
+            WithLogin.of(credentials, isSecure, ForwardingHandler.of(credentials, cluster)))
         .on(ApiKeys.DESCRIBE_CLIENT_QUOTAS, new DescribeQuotasHandler(cluster))
         .on(ApiKeys.ALTER_CLIENT_QUOTAS, ForwardingHandler.of(new AlterQuotasApi(), cluster))
         .on(ApiKeys.CREATE_DELEGATION_TOKEN, DelegationTokenApis::create)
@@ -235,7 +246,7 @@ public record ApiHandlers(
     var node =
         new DescribeNodeHandler(
             cluster, broker.partitions(), quotas::recentWaits, broker.openToAll());
-    var joinToken = new DescribeJoinTokenHandler(broker.joinTokens());
+    var joinToken = new DescribeJoinTokenHandler(broker.joinTokens(), broker.blocking());
     var authorities = new DescribeAuthoritiesHandler(broker.authorities(), broker.blocking());
     return (request, context, reply) -> {
       if (DescribeBalanceApi.isAsked(request)) {

@@ -33,6 +33,7 @@ import java.util.function.Supplier;
  * @param audit records requests that may lose records, with the client
  * @param authorizer the rules for access lists; empty if everybody may do everything
  * @param openToAll addresses at which everybody on other machines may do everything
+ * @param joinTokens empty unless the node is secure ({@code --secure})
  * @param quotaWindow how much of its quota a client may use at once
  * @param home the event loop that owns producer ids and client metrics
  * @param blocking runs tasks that may block, each on its own thread
@@ -51,7 +52,7 @@ public record BrokerServices(
     Audit audit,
     Optional<Authorizer> authorizer,
     List<String> openToAll,
-    JoinTokens joinTokens,
+    Optional<JoinTokens> joinTokens,
     CertificateAuthorities authorities,
     TlsStores tlsStores,
     QuotaWindow quotaWindow,

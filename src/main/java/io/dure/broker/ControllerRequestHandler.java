@@ -15,6 +15,7 @@ import io.dure.broker.security.AlterCredentialsApi;
 import io.dure.broker.security.AlterQuotasApi;
 import io.dure.broker.security.CreateAclsApi;
 import io.dure.broker.security.DeleteAclsApi;
+import io.dure.broker.security.JoinTokenRpc;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
@@ -76,6 +77,12 @@ public final class ControllerRequestHandler implements RpcHandler {
   public void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
     ForwardedRequestCodec.Asked asked;
     try {
+      Optional<Command> ofToken = JoinTokenRpc.command(request);
+      if (ofToken.isPresent()) {
+        controller.accept(
+            ofToken.get(), decided -> answer.accept(decided.map(JoinTokenRpc::response)));
+        return;
+      }
       asked = ForwardedRequestCodec.asked(request);
     } catch (RuntimeException e) {
       LOG.warn("a request for the controller cannot be read", e);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Collectors;
 
 /**
  * The admin's client file that {@code dure start --secure} or {@code dure up --secure} has left in
@@ -45,7 +46,7 @@ final class LocalClientFile {
         .filter(file -> !Collections.disjoint(addresses(file), List.of(bootstrap.split(","))))
         .findFirst()
         .or(() -> isDefault ? own.stream().findFirst() : Optional.empty())
-        .filter(_ -> !isOpen(bootstrap));
+        .filter(file -> !responds(bootstrap, Map.of()) || respondsWith(file, bootstrap));
   }
 
   /** Whether this user has written the file: that of somebody else might lead anywhere. */
@@ -57,18 +58,33 @@ final class LocalClientFile {
     }
   }
 
-  private static List<String> addresses(Path file) {
+  private static Map<String, String> settings(Path file) {
     var settings = new Properties();
     try (InputStream in = Files.newInputStream(file)) {
       settings.load(in);
     } catch (IOException | IllegalArgumentException e) {
-      return List.of();
+      return Map.of();
     }
-    return List.of(settings.getProperty("bootstrap.servers", "").split(","));
+    return settings.stringPropertyNames().stream()
+        .collect(Collectors.toMap(key -> key, settings::getProperty));
   }
 
-  private static boolean isOpen(String bootstrap) {
-    var path = new ClientPath(ClientSockets.of(Map.of()));
+  private static List<String> addresses(Path file) {
+    return List.of(settings(file).getOrDefault("bootstrap.servers", "").split(","));
+  }
+
+  /** A cluster that is becoming secure serves clients with and without TLS. */
+  private static boolean respondsWith(Path file, String bootstrap) {
+    try {
+      Map<String, String> settings = settings(file);
+      return settings.containsKey("security.protocol") && responds(bootstrap, settings);
+    } catch (RuntimeException unusable) {
+      return false;
+    }
+  }
+
+  private static boolean responds(String bootstrap, Map<String, String> settings) {
+    var path = new ClientPath(ClientSockets.of(settings));
     return path.walk(bootstrap.split(",")[0], ANSWER_MS) instanceof End.Kafka;
   }
 }

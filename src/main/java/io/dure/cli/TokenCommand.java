@@ -1,6 +1,9 @@
 package io.dure.cli;
 
+import static io.dure.cli.StatusCommand.object;
+
 import io.dure.pki.JoinToken;
+import io.dure.pki.PendingToken;
 import io.dure.pki.SecurityFolder;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -10,8 +13,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,6 +22,8 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /**
@@ -29,9 +34,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "token",
     mixinStandardHelpOptions = true,
-    description = "Print a token that lets further nodes into a secure cluster.")
+    description = "Print a token that lets further nodes into a secure cluster.",
+    subcommands = {TokenListCommand.class, TokenRevokeCommand.class},
+    synopsisSubcommandLabel = "[list | revoke]")
 final class TokenCommand implements Callable<Integer> {
-  private static final int MAX_MINUTES = 60 * 24 * 30;
+  /** A running node reports a token within this time, so that {@code token list} shows it. */
+  private static final int RECORDED_WITHIN_MS = 1_000;
+
+  private static final int POLL_MS = 20;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -48,38 +58,84 @@ final class TokenCommand implements Callable<Integer> {
       description = "How long the token is good for (default ${DEFAULT-VALUE}).")
   int minutes = 30;
 
+  @Option(
+      names = "--uses",
+      paramLabel = "N",
+      description = "How many nodes may join with the token (default: any number).")
+  Optional<Integer> uses = Optional.empty();
+
   @Override
   public Integer call() throws Exception {
-    if (minutes < 1 || minutes > MAX_MINUTES) {
-      throw new CommandException("--minutes takes 1 to %d, not %d".formatted(MAX_MINUTES, minutes));
+    if (minutes < 1 || minutes > JoinToken.MAX_MINUTES) {
+      throw new CommandException(
+          "--minutes takes 1 to %d, not %d".formatted(JoinToken.MAX_MINUTES, minutes));
+    }
+    if (uses.filter(n -> n < 1 || n > JoinToken.MAX_USES).isPresent()) {
+      throw new CommandException(
+          "--uses takes 1 to %d, not %d".formatted(JoinToken.MAX_USES, uses.get()));
     }
     boolean connects =
         data.isEmpty() && (cluster.isGiven("--bootstrap") || cluster.isGiven("--command-config"));
     JoinToken token = connects ? ask() : create(folder());
-    cluster.say(Map.of("token", token.text(), "until", token.end().toString()), token.text());
+    cluster.say(
+        object(
+            "token",
+            token.text(),
+            "until",
+            token.end().toString(),
+            "id",
+            token.id(),
+            "maxUses",
+            uses),
+        token.text());
     System.err.printf(
-        "good until %s; start a new node with --listen HOST:PORT --join HOST:PORT --token TOKEN%n",
-        token.end().truncatedTo(ChronoUnit.SECONDS));
+        "good until %s, id %s; start a new node with --listen HOST:PORT --join HOST:PORT --token TOKEN%n",
+        token.end().truncatedTo(ChronoUnit.SECONDS), token.id());
     return 0;
   }
 
-  private JoinToken ask() throws ExecutionException, InterruptedException {
+  /** Sends one operation on join tokens to a broker, and returns the settings in its response. */
+  static List<ConfigEntry> request(ClusterOptions cluster, String operation)
+      throws ExecutionException, InterruptedException {
     // Kafka has no resource type for these, so the type is UNKNOWN.
-    var resource = new ConfigResource(ConfigResource.Type.UNKNOWN, "join.token." + minutes);
+    var resource = new ConfigResource(ConfigResource.Type.UNKNOWN, "join.token." + operation);
     try (Admin admin = cluster.admin()) {
       return admin.describeConfigs(List.of(resource)).all().get().values().stream()
           .flatMap(config -> config.entries().stream())
-          .map(ConfigEntry::value)
-          .flatMap(text -> JoinToken.read(text).stream())
-          .findFirst()
-          .orElseThrow(() -> new CommandException("these brokers have no join tokens"));
+          .toList();
     }
   }
 
-  private JoinToken create(SecurityFolder folder) {
+  /**
+   * Rejects options before a subcommand, where they would be ignored: {@code token -b A revoke ID}
+   * must not go to the default cluster.
+   */
+  static void requireNoParentOptions(CommandSpec subcommand) {
+    List<OptionSpec> given = subcommand.commandLine().getParent().getParseResult().matchedOptions();
+    if (!given.isEmpty()) {
+      throw new CommandException(
+          "put options after %s; %s before it has no effect"
+              .formatted(subcommand.name(), given.getFirst().longestName()));
+    }
+  }
+
+  private JoinToken ask() throws ExecutionException, InterruptedException {
+    return request(cluster, minutes + uses.map(n -> ".uses." + n).orElse("")).stream()
+        .flatMap(entry -> JoinToken.read(entry.value()).stream())
+        .findFirst()
+        .orElseThrow(() -> new CommandException("these brokers have no join tokens"));
+  }
+
+  private JoinToken create(Path directory) throws InterruptedException {
     try {
-      return JoinToken.create(
-          folder.authorities().current(), Instant.now(), Duration.ofMinutes(minutes));
+      JoinToken token =
+          JoinToken.create(
+              SecurityFolder.in(directory).authorities().current(),
+              Instant.now(),
+              Duration.ofMinutes(minutes),
+              uses.map(OptionalInt::of).orElse(OptionalInt.empty()));
+      report(PendingToken.of(directory, token));
+      return token;
     } catch (AccessDeniedException e) {
       throw new CommandException(
           "this user may not read %s%nRun the command as the user that runs the node."
@@ -89,10 +145,22 @@ final class TokenCommand implements Callable<Integer> {
     }
   }
 
-  private SecurityFolder folder() {
+  /** Leaves the token's id for the node. The token is valid without that. */
+  private static void report(PendingToken pending) throws InterruptedException {
+    try {
+      pending.store();
+    } catch (IOException e) {
+      System.err.println("the token is not listed until it is used: " + e);
+      return;
+    }
+    for (int ms = 0; ms < RECORDED_WITHIN_MS && pending.exists(); ms += POLL_MS) {
+      Thread.sleep(POLL_MS);
+    }
+  }
+
+  private Path folder() {
     return data.map(List::of).orElse(LocalClientFile.USUAL_DATA).stream()
-        .map(SecurityFolder::in)
-        .filter(SecurityFolder::exists)
+        .filter(each -> SecurityFolder.in(each).exists())
         .findFirst()
         .orElseThrow(() ->
             new CommandException(

@@ -3,6 +3,7 @@ package io.dure.controller;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.QuotaEntity;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;
@@ -227,5 +228,21 @@ public sealed interface Command {
     public QuotaChange {
       values = Map.copyOf(values);
     }
+  }
+
+  /**
+   * Records what happens to a join token whose signature and expiry a broker has verified.
+   *
+   * @param token its state if the cluster has no record of it yet
+   * @param wallMs the broker's wall clock time
+   */
+  record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
+      implements Command {}
+
+  /** What happens to a join token. The order is part of the protocol between nodes. */
+  enum JoinTokenEvent {
+    CREATE,
+    USE,
+    REVOKE
   }
 }

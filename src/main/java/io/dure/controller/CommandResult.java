@@ -124,7 +124,7 @@ public sealed interface CommandResult {
   /** The ids {@code first} to {@code first + count - 1}, which no other broker gets. */
   record ProducerIds(long first, int count) implements CommandResult {}
 
-  /** The access lists or quotas are as the command wants them. */
+  /** The ACLs, quotas or join tokens are as the command wants them. */
   record SecurityChanged() implements CommandResult {}
 
   /** The deleted ACLs, for each filter those that it selects. */

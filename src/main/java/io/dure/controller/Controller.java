@@ -211,6 +211,7 @@ public final class Controller {
       case Command.DeleteAcls c -> new AclChanges(context).delete(c);
       case Command.AlterCredentials c -> new CredentialChanges(context).alter(c);
       case Command.AlterQuotas c -> new QuotaChanges(context).alter(c);
+      case Command.ChangeJoinToken c -> new JoinTokenChanges(context).change(c);
     };
   }
 }

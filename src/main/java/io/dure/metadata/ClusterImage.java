@@ -207,6 +207,11 @@ public final class ClusterImage {
     return security.credentials();
   }
 
+  /** The recorded join tokens by id, including some that have expired. */
+  public SortedTree<String, JoinTokenImage> joinTokens() {
+    return security.joinTokens();
+  }
+
   /** The client quotas. */
   public QuotasImage quotas() {
     return security.quotas();

@@ -120,6 +120,8 @@ final class ImageBuilder {
               security.with(security.credentials().with(r.user(), r.mechanism(), r.credential()));
       case MetadataRecord.QuotaChanged r ->
           security = security.with(security.quotas().with(r.entity(), r.key(), r.value()));
+      case MetadataRecord.JoinTokenChanged r -> security = security.with(r.token());
+      case MetadataRecord.JoinTokenRemoved r -> security = security.withoutJoinToken(r.id());
     }
   }
 

@@ -58,6 +58,8 @@ public final class MetadataCodec {
   private static final int ACL_DELETED = 51;
   private static final int SCRAM_CREDENTIAL_CHANGED = 52;
   private static final int QUOTA_CHANGED = 53;
+  private static final int JOIN_TOKEN_CHANGED = 54;
+  private static final int JOIN_TOKEN_REMOVED = 55;
 
   private MetadataCodec() {}
 
@@ -126,6 +128,9 @@ public final class MetadataCodec {
       case MetadataRecord.ScramCredentialChanged r ->
           SecurityFields.write(start(SCRAM_CREDENTIAL_CHANGED), r).finish();
       case MetadataRecord.QuotaChanged r -> SecurityFields.write(start(QUOTA_CHANGED), r).finish();
+      case MetadataRecord.JoinTokenChanged r ->
+          SecurityFields.write(start(JOIN_TOKEN_CHANGED), r.token()).finish();
+      case MetadataRecord.JoinTokenRemoved r -> start(JOIN_TOKEN_REMOVED).text(r.id()).finish();
     };
   }
 
@@ -257,6 +262,8 @@ public final class MetadataCodec {
       case ACL_DELETED -> new MetadataRecord.AclDeleted(SecurityFields.acl(in));
       case SCRAM_CREDENTIAL_CHANGED -> SecurityFields.credential(in);
       case QUOTA_CHANGED -> SecurityFields.quota(in);
+      case JOIN_TOKEN_CHANGED -> new MetadataRecord.JoinTokenChanged(SecurityFields.joinToken(in));
+      case JOIN_TOKEN_REMOVED -> new MetadataRecord.JoinTokenRemoved(in.text());
       default -> throw unknown(kind, version);
     };
   }

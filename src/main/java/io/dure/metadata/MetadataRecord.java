@@ -200,4 +200,13 @@ public sealed interface MetadataRecord {
   /** A client quota, by Kafka's key; empty value: the quota is removed. */
   record QuotaChanged(QuotaEntity entity, String key, Optional<Double> value)
       implements MetadataRecord {}
+
+  /**
+   * The current state of a join token. This kind and the next are written only at level 2 of {@link
+   * Feature#SECURITY_VERSION}.
+   */
+  record JoinTokenChanged(JoinTokenImage token) implements MetadataRecord {}
+
+  /** An expired join token is forgotten. */
+  record JoinTokenRemoved(String id) implements MetadataRecord {}
 }

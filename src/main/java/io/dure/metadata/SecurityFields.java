@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The fields of records about ACLs, credentials and quotas, for {@link MetadataCodec}. */
+/**
+ * The fields of records about ACLs, credentials, quotas and join tokens, for {@link MetadataCodec}.
+ */
 final class SecurityFields {
   private SecurityFields() {}
 
@@ -88,6 +90,20 @@ final class SecurityFields {
     String key = in.text();
     Optional<Double> value = in.byteValue() == 0 ? Optional.empty() : Optional.of(in.real());
     return new MetadataRecord.QuotaChanged(new QuotaEntity(parts), key, value);
+  }
+
+  static MetadataBytes.Writer write(MetadataBytes.Writer out, JoinTokenImage token) {
+    return out.text(token.id())
+        .number(token.endMs())
+        .number(token.maxUses())
+        .number(token.uses())
+        .byteValue(token.revoked() ? 1 : 0)
+        .text(token.creator());
+  }
+
+  static JoinTokenImage joinToken(MetadataBytes.Reader in) {
+    return new JoinTokenImage(
+        in.text(), in.number(), in.intNumber(), in.intNumber(), in.byteValue() != 0, in.text());
   }
 
   private static <T> T known(Optional<T> found, String what, int code) {

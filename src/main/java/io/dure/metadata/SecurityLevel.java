@@ -30,8 +30,9 @@ public enum SecurityLevel {
   }
 
   private static boolean isExtended(MetadataRecord record) {
-    return record instanceof MetadataRecord.AclCreated created
-        && IpNetwork.isCidr(created.acl().host());
+    return record instanceof MetadataRecord.JoinTokenChanged
+        || (record instanceof MetadataRecord.AclCreated created
+            && IpNetwork.isCidr(created.acl().host()));
   }
 
   public boolean isReached(ClusterImage image) {

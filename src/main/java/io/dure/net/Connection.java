@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.network.PlaintextTransportLayer;
 import org.apache.kafka.common.network.TransportLayer;
@@ -65,6 +66,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   /** The connection is counted for the quota of its address, or waits for its turn. */
   private boolean counted;
+
+  /** A join request was received; it is the last one of its connection. */
+  private boolean joining;
 
   private boolean closed;
 
@@ -227,6 +231,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   @Override
   public boolean isFull() {
     return unsent.closeReason().isPresent()
+        || joining
         || requests.isFull()
         || (login.isPresent() && login.get().isBusy());
   }
@@ -409,14 +414,27 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   }
 
   private void onJoin(int correlationId, String token) {
-    JoinRequest.Answer answer =
-        transport instanceof TlsTransport
-            ? inbound.peers().onJoin(token)
-            : new JoinRequest.Answer.Refused("it shows a join token without TLS");
-    unsent.add(new ResponseFrame.Bytes(JoinRequest.answerFrame(correlationId, answer)));
-    unsent.closeWhenSent("");
-    if (answer instanceof JoinRequest.Answer.Refused(String reason)) {
-      inbound.refusals().refused(remote.getAddress(), reason);
+    joining = true;
+    Consumer<JoinRequest.Answer> done =
+        answer -> sockets.loop().execute(() -> answerJoin(correlationId, answer));
+    if (transport instanceof TlsTransport) {
+      inbound.peers().onJoin(token, remote.getAddress().getHostAddress(), done);
+    } else {
+      done.accept(new JoinRequest.Answer.Refused("it shows a join token without TLS"));
+    }
+  }
+
+  private void answerJoin(int correlationId, JoinRequest.Answer answer) {
+    switch (answer) {
+      case JoinRequest.Answer.Accepted _ -> {}
+      case JoinRequest.Answer.Refused(String reason) ->
+          inbound.refusals().failedLogin(remote.getAddress(), reason);
+      case JoinRequest.Answer.Undecided(String reason) ->
+          inbound.refusals().failedLogin(remote.getAddress(), reason);
+    }
+    if (!closed) {
+      unsent.add(new ResponseFrame.Bytes(JoinRequest.answerFrame(correlationId, answer)));
+      unsent.closeWhenSent("");
     }
   }
 

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
@@ -81,8 +82,8 @@ public final class ControllerListener {
     }
 
     @Override
-    public JoinRequest.Answer onJoin(String token) {
-      return new JoinRequest.Answer.Refused(reason());
+    public void onJoin(String token, String host, Consumer<JoinRequest.Answer> done) {
+      done.accept(new JoinRequest.Answer.Refused(reason()));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * State shared by all incoming connections: limits, request memory, and where requests and peer
@@ -28,8 +29,8 @@ final class InboundConnections {
     /** Refuses a peer whose protocol has another version. */
     PeerHello.Answer.Refusal onOtherVersion(short version);
 
-    /** Answers a new node that shows a join token. */
-    JoinRequest.Answer onJoin(String token);
+    /** Responds to a new node at {@code host} that shows a join token, once and on any thread. */
+    void onJoin(String token, String host, Consumer<JoinRequest.Answer> done);
 
     /** Takes a frame of a peer that was welcomed. Returns false if the frame is malformed. */
     boolean onFrame(NodeId from, Connection connection, ByteBuffer frame);

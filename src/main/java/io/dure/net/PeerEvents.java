@@ -7,6 +7,7 @@ import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /** Receives the events of the connections to peers. Called on the event loops; must not block. */
 public interface PeerEvents {
@@ -49,8 +50,8 @@ public interface PeerEvents {
    */
   void onMissingProcess(UUID process);
 
-  /** Answers a new node that shows a join token. */
-  JoinRequest.Answer join(String token);
+  /** Responds to a new node at {@code host} that shows a join token, once and on any thread. */
+  void join(String token, String host, Consumer<JoinRequest.Answer> done);
 
   /**
    * A broker that this one has connected to belongs to another cluster, or refuses this broker.

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -191,8 +192,8 @@ public final class PeerLinks implements Outbox {
     }
 
     @Override
-    public JoinRequest.Answer onJoin(String token) {
-      return events.join(token);
+    public void onJoin(String token, String host, Consumer<JoinRequest.Answer> done) {
+      events.join(token, host, done);
     }
 
     /**

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -65,6 +66,10 @@ public final class SecurityFolder {
 
   private Path adminPassword() {
     return folder.resolve("admin.password");
+  }
+
+  private Path initialPassword() {
+    return folder.resolve("admin.password.initial");
   }
 
   /**
@@ -184,17 +189,44 @@ public final class SecurityFolder {
 
   /** The stored password, if the cluster does not have it yet. */
   public Optional<String> adminPasswordToSet() throws IOException {
+    return read(adminPassword());
+  }
+
+  private static Optional<String> read(Path file) throws IOException {
     try {
-      return Optional.of(Files.readString(adminPassword()).strip());
+      return Optional.of(Files.readString(file).strip());
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Turns a stored password into one that applies only if the admin has none. To be called on an
+   * unused data directory: there the password was provisioned for a new cluster, but the node may
+   * join an existing one.
+   */
+  public void markAdminPasswordInitial() throws IOException {
+    if (Files.exists(adminPassword())) {
+      Files.move(adminPassword(), initialPassword(), StandardCopyOption.ATOMIC_MOVE);
+      PrivateFiles.flushParent(initialPassword());
+    }
+  }
+
+  /** The password for a new cluster, until {@link #forgetInitialAdminPassword}. */
+  public Optional<String> initialAdminPassword() throws IOException {
+    return read(initialPassword());
+  }
+
+  public void forgetInitialAdminPassword() throws IOException {
+    Files.deleteIfExists(initialPassword());
+    PrivateFiles.flushParent(initialPassword());
   }
 
   /** The cluster has this password now. One that was stored meanwhile stays. */
   public void forgetAdminPassword(String password) throws IOException {
     if (adminPasswordToSet().filter(password::equals).isPresent()) {
       Files.deleteIfExists(adminPassword());
+      PrivateFiles.flushParent(adminPassword()); // or a power loss could undo a later change
     }
   }
 }

@@ -19,6 +19,7 @@ import io.dure.txn.TxnSettings;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 
 /** Creates what the API handlers use, from the settings of this broker. */
@@ -38,7 +39,7 @@ final class BrokerServicesFactory {
       Loop home,
       Audit audit,
       List<String> openToAll,
-      JoinTokens joinTokens,
+      Optional<JoinTokens> joinTokens,
       TlsStores tlsStores,
       CertificateAuthorities authorities) {
     return new BrokerServices(

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * Passes the events of the peer connections on to the {@link Node}. Connections exist before the
@@ -23,7 +23,7 @@ final class PeerEventForwarder implements PeerEvents {
   private final NodeIdentity identity;
   private final PeerComparedClock clock;
   private final Listener listener;
-  private final Function<String, JoinRequest.Answer> onJoin;
+  private final JoinHandler onJoin;
 
   private final Set<NodeId> connected = ConcurrentHashMap.newKeySet();
 
@@ -35,6 +35,11 @@ final class PeerEventForwarder implements PeerEvents {
 
   /** The node once it has started. */
   private volatile Optional<Node> node = Optional.empty();
+
+  /** See {@link PeerEvents#join}. */
+  interface JoinHandler {
+    void join(String token, String host, Consumer<JoinRequest.Answer> done);
+  }
 
   /** Receives the events of handshakes, on an event loop. */
   interface Listener {
@@ -61,10 +66,7 @@ final class PeerEventForwarder implements PeerEvents {
    * @param onJoin answers a new node that shows a join token
    */
   PeerEventForwarder(
-      NodeIdentity identity,
-      PeerComparedClock clock,
-      Listener listener,
-      Function<String, JoinRequest.Answer> onJoin) {
+      NodeIdentity identity, PeerComparedClock clock, Listener listener, JoinHandler onJoin) {
     this.identity = identity;
     this.clock = clock;
     this.listener = listener;
@@ -136,8 +138,8 @@ final class PeerEventForwarder implements PeerEvents {
   }
 
   @Override
-  public JoinRequest.Answer join(String token) {
-    return onJoin.apply(token);
+  public void join(String token, String host, Consumer<JoinRequest.Answer> done) {
+    onJoin.join(token, host, done);
   }
 
   @Override

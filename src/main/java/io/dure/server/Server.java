@@ -308,6 +308,7 @@ final class Server {
     NodeCluster cluster = NodeCluster.of(identity.node(), fresh, clock, rng, addresses);
     var nodes = new NodeClient(cluster);
     client = Optional.of(nodes);
+    security.connect(cluster);
     ApiHandlers apis =
         ApiHandlers.of(
             BrokerServicesFactory.make(
@@ -319,7 +320,7 @@ final class Server {
                 home,
                 new AuditFile(disk, clock),
                 openToAll,
-                security::joinToken,
+                security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.authorities(nodes, cluster)));
     fresh.setBrokerRequestHandler(
@@ -391,7 +392,6 @@ final class Server {
       NodeClient nodes = client.orElseThrow();
       security.start(
           nodes,
-          identity.node(),
           identity.address(),
           () -> initialResources.create(nodes, identity.node(), () -> post(this::announce)));
     }

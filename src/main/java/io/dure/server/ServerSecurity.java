@@ -2,28 +2,31 @@ package io.dure.server;
 
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
-import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
 import io.dure.broker.request.CertificateAuthorities;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.JoinTokens;
 import io.dure.net.tls.TlsSettings;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.secure.AdminAccount;
 import io.dure.server.secure.AuthorityRequests;
 import io.dure.server.secure.AuthorityRollout;
+import io.dure.server.secure.JoinAdmission;
+import io.dure.server.secure.NodeJoinTokens;
 import io.dure.server.secure.NodeSecurity;
 import io.dure.server.secure.NodeSecurity.CertificateUse;
 import io.dure.server.secure.OwnHosts;
 import io.dure.server.secure.SecurityUpkeep;
 import io.dure.wire.JoinRequest;
 import java.io.Console;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +37,7 @@ import java.util.stream.Collectors;
 final class ServerSecurity {
   private final Config config;
   private final Optional<NodeSecurity> security;
+  private volatile Optional<Cluster> cluster = Optional.empty();
   private boolean introduced;
 
   private ServerSecurity(Config config, Optional<NodeSecurity> security) {
@@ -54,6 +58,7 @@ final class ServerSecurity {
             disk.root(),
             SecureSettings.token(config),
             Membership.tokenAddresses(config, owner),
+            owner.isEmpty(),
             clock);
     var opened = new ServerSecurity(config, Optional.of(security));
     security.renew(opened.ownHosts());
@@ -71,16 +76,24 @@ final class ServerSecurity {
     return hosts;
   }
 
-  /** Answers a new node that shows a join token. Safe for all threads. */
-  JoinRequest.Answer answer(String token) {
-    return security
-        .map(here -> here.answer(token))
-        .orElse(new JoinRequest.Answer.Refused("this node was not started with --secure"));
+  /** Responds to a new node that shows a join token. Safe for all threads. */
+  void answer(String token, String host, Consumer<JoinRequest.Answer> done) {
+    if (security.isEmpty()) {
+      done.accept(new JoinRequest.Answer.Refused("this node was not started with --secure"));
+      return;
+    }
+    var admission = new JoinAdmission(security.get(), cluster);
+    Thread.ofVirtual().name("join").start(() -> done.accept(admission.decide(token, host)));
   }
 
-  /** Makes a token that lets further nodes in; empty on an open node. Safe for all threads. */
-  Optional<String> joinToken(int minutes) {
-    return security.map(here -> here.joinToken(Duration.ofMinutes(minutes)));
+  /** Empty on an open node. Must follow {@link #connect}. */
+  Optional<JoinTokens> joinTokens() {
+    return security.map(here -> new NodeJoinTokens(here, cluster.orElseThrow()));
+  }
+
+  /** The node has opened its metadata. */
+  void connect(Cluster opened) {
+    cluster = Optional.of(opened);
   }
 
   /** The authorities of the whole cluster. */
@@ -113,8 +126,7 @@ final class ServerSecurity {
    * @param own where clients reach this node
    * @param whenAdminCanLogIn called once, on any thread
    */
-  void start(NodeClient client, NodeId self, Endpoint own, Runnable whenAdminCanLogIn)
-      throws ConfigException {
+  void start(NodeClient client, Endpoint own, Runnable whenAdminCanLogIn) throws ConfigException {
     if (security.isEmpty()) {
       whenAdminCanLogIn.run();
       return;
@@ -126,7 +138,8 @@ final class ServerSecurity {
     SecurityUpkeep.start(
         security.get(),
         this::ownHosts,
-        new AdminAccount(client, self, bootstrap),
+        new AdminAccount(client, cluster.orElseThrow(), bootstrap),
+        new NodeJoinTokens(security.get(), cluster.orElseThrow()),
         whenAdminCanLogIn);
   }
 

@@ -35,6 +35,14 @@ public final class JoinRequest {
      * @param reason for the log of the member that was asked; the other side does not learn it
      */
     record Refused(String reason) implements Answer {}
+
+    /**
+     * The member cannot check the token now, and the new node tries again. The frame is empty,
+     * which makes earlier releases try again, too.
+     *
+     * @param reason for the member's log
+     */
+    record Undecided(String reason) implements Answer {}
   }
 
   /** The request as a whole frame, length included. */
@@ -62,11 +70,15 @@ public final class JoinRequest {
 
   /** The answer as a whole frame, length included. */
   public static ByteBuffer answerFrame(int correlationId, Answer answer) {
-    byte[] text =
-        switch (answer) {
-          case Answer.Accepted(String authority) -> authority.getBytes(StandardCharsets.UTF_8);
-          case Answer.Refused _ -> new byte[0];
-        };
+    return switch (answer) {
+      case Answer.Accepted(String authority) ->
+          frame(correlationId, authority.getBytes(StandardCharsets.UTF_8));
+      case Answer.Refused _ -> frame(correlationId, new byte[0]);
+      case Answer.Undecided _ -> ByteBuffer.allocate(Integer.BYTES);
+    };
+  }
+
+  private static ByteBuffer frame(int correlationId, byte[] text) {
     return ByteBuffer.allocate(8 + text.length)
         .putInt(4 + text.length)
         .putInt(correlationId)
@@ -76,6 +88,9 @@ public final class JoinRequest {
 
   /** Reads an answer from a frame without its length. */
   public static Answer readAnswer(ByteBuffer frame) {
+    if (!frame.hasRemaining()) {
+      return new Answer.Undecided("");
+    }
     frame.getInt(); // correlation id
     return frame.hasRemaining()
         ? new Answer.Accepted(StandardCharsets.UTF_8.decode(frame).toString())

@@ -9,7 +9,6 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.FakeLoggers;
 import io.dure.broker.request.FakeVolume;
-import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
 import io.dure.runtime.loop.MemoryAccounts;
@@ -45,7 +44,7 @@ class ApiHandlersTest {
                 (what, who) -> {},
                 Optional.empty(),
                 List.of(),
-                JoinTokens.NONE,
+                Optional.empty(),
                 CertificateAuthorities.NONE,
                 TlsStores.NONE,
                 QuotaWindow.DEFAULT,

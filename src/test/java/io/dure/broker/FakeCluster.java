@@ -64,6 +64,8 @@ public final class FakeCluster implements Cluster {
   /** What the client of each request may do. */
   public Access access = Access.ALL;
 
+  public String principal = Request.ANONYMOUS;
+
   public boolean current = true;
   public boolean caughtUp = true;
   public Map<NodeId, Long> unheard = Map.of();
@@ -176,7 +178,7 @@ public final class FakeCluster implements Cluster {
         clientId,
         "127.0.0.1",
         50_000,
-        Request.ANONYMOUS,
+        principal,
         access,
         quotas.of(Request.ANONYMOUS, clientId, REQUEST_BYTES, signals),
         ClientSoftware.UNKNOWN,

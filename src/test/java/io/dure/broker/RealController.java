@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The controller of a {@link FakeCluster}: the real core, whose records are committed at once. */
-final class RealController {
+public final class RealController {
   private final FakeCluster cluster;
   private final Controller controller;
   private final List<CommandResult> replies = new ArrayList<>();
@@ -26,7 +26,7 @@ final class RealController {
             1, cluster.image(), Set.of(cluster.self()), FakeCluster.CLUSTER_ID, cluster.nowMs()));
   }
 
-  static void attach(FakeCluster cluster) {
+  public static void attach(FakeCluster cluster) {
     var controller = new RealController(cluster);
     cluster.controllerRequests =
         new ControllerRequestHandler(

@@ -15,7 +15,6 @@ import io.dure.broker.request.FakeVolume;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
-import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.TlsStores;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
@@ -128,7 +127,7 @@ final class RightsScene {
         (who, what) -> audited.add(who + " " + what),
         Optional.of(new Authorizer(Set.of(), false)),
         List.of(),
-        JoinTokens.NONE,
+        Optional.empty(),
         CertificateAuthorities.NONE,
         TlsStores.NONE,
         QuotaWindow.DEFAULT,

@@ -2,12 +2,25 @@ package io.dure.it;
 
 import static io.dure.it.SecureFork.done;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.dure.it.DureProcess.Said;
+import io.dure.pki.FingerprintTrust;
+import io.dure.pki.JoinToken;
+import io.dure.pki.SecurityFolder;
+import io.dure.wire.JoinRequest;
+import io.dure.wire.JoinRequest.Answer;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -54,9 +67,74 @@ class SecureClusterIT {
 
     strangersAreRefused(token);
     secretsAreInNoLog(token);
+    String once = limitHoldsAtAllBrokersAtOnce();
+    done(dure("admin", "", "token", "revoke", JoinToken.read(token).orElseThrow().id()));
     itStaysSecureWhenAllAreKilled();
+    assertThat(join(2, once)).isInstanceOf(Answer.Refused.class);
+    assertThat(join(3, token)).isInstanceOf(Answer.Refused.class);
     aForgottenPasswordIsReplaced();
     theFileThatCommandsFindGetsANewPassword();
+    emptyVolumeDoesNotBringBackTheFirstPassword();
+  }
+
+  /** Returns a token that is used up. */
+  private String limitHoldsAtAllBrokersAtOnce() throws Exception {
+    String data = cluster.data(2).toString();
+    String once =
+        done(DureProcess.run(cluster.address(2), "", "token", "--data", data, "--uses", "1"))
+            .out()
+            .strip();
+    List<Callable<Answer>> joins =
+        IntStream.range(0, 6).<Callable<Answer>>mapToObj(i -> () -> join(1 + i % 3, once)).toList();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      assertThat(threads.invokeAll(joins).stream().map(Future::resultNow))
+          .filteredOn(Answer.Accepted.class::isInstance)
+          .hasSize(1);
+    }
+    String id = JoinToken.read(once).orElseThrow().id();
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(() ->
+            assertThat(Files.readString(folder.resolve("2.log")))
+                .contains("join token " + id + " was created by local user"));
+    assertThat(done(dure("admin", "", "token", "list", "-o", "json")).out().replace(" ", ""))
+        .contains("\"id\":\"" + id + "\",\"state\":\"used\"", "User:adminat127.0.0.");
+    assertThat(Files.readString(folder.resolve("1.log"))).contains("was used by a node at 127.");
+    return once;
+  }
+
+  /** Shows a token to broker n, as a new node does, until the broker decides. */
+  private Answer join(int n, String token) {
+    return await()
+        .atMost(Duration.ofSeconds(60))
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .until(() -> joinOnce(n, token), answer -> !(answer instanceof Answer.Undecided));
+  }
+
+  private Answer joinOnce(int n, String token) throws Exception {
+    String[] address = cluster.address(n).split(":", -1);
+    try (Socket socket =
+        FingerprintTrust.sockets(JoinToken.read(token).orElseThrow())
+            .createSocket(address[0], Integer.parseInt(address[1]))) {
+      socket.getOutputStream().write(JoinRequest.requestFrame(token).array());
+      var in = new DataInputStream(socket.getInputStream());
+      return JoinRequest.readAnswer(ByteBuffer.wrap(in.readNBytes(in.readInt())));
+    }
+  }
+
+  /** The chart copies the CA and the first password into an empty volume. */
+  private void emptyVolumeDoesNotBringBackTheFirstPassword() throws Exception {
+    cluster.broker(3).kill();
+    Files.move(cluster.data(3), folder.resolve("lost"));
+    SecurityFolder fresh = SecurityFolder.in(Files.createDirectory(cluster.data(3)));
+    fresh.store(SecurityFolder.in(cluster.data(1)).authorities());
+    fresh.storeAdminPassword(passwordIn(cluster.client("old")));
+    cluster.broker(3).restart();
+    cluster.broker(3).awaitReady();
+
+    assertThat(fresh.initialAdminPassword()).isEmpty();
+    assertThat(dure("old", "", "topic", "list").errors()).contains("Authentication failed");
   }
 
   @Test
@@ -71,6 +149,11 @@ class SecureClusterIT {
     open.awaitMore(100);
 
     cluster.restart(1, "--secure", "-c", "ssl.allow.plaintext=true");
+    assertThat(DureProcess.run(cluster.address(1), "", "token").errors()).contains("needs a login");
+    assertThat(
+            DureProcess.run(cluster.address(1), "", "user", "create", "eve", "--files", "" + folder)
+                .errors())
+        .contains("needs a login");
     String token = done(DureProcess.run(founders, "", "token", "--data", folder + "/1")).out();
     for (int n = 2; n <= 3; n++) {
       cluster.restart(n, "--token", token.strip(), "-c", "ssl.allow.plaintext=true");

@@ -120,7 +120,10 @@ class MetadataCodecTest {
           new MetadataRecord.ScramCredentialChanged(
               "ann", ScramMechanism.SHA_256, Optional.empty()),
           new MetadataRecord.QuotaChanged(BOTH, "producer_byte_rate", Optional.of(1024.5)),
-          new MetadataRecord.QuotaChanged(BOTH, "producer_byte_rate", Optional.empty()));
+          new MetadataRecord.QuotaChanged(BOTH, "producer_byte_rate", Optional.empty()),
+          new MetadataRecord.JoinTokenChanged(
+              new JoinTokenImage("id", 1L << 41, JoinTokenImage.UNLIMITED, 2, true, "User:ann")),
+          new MetadataRecord.JoinTokenRemoved("id"));
 
   @Test
   void everyRecordComesBackAsItWas() {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -83,7 +84,7 @@ class ConnectionLoginTest {
     }
 
     @Override
-    public JoinRequest.Answer onJoin(String token) {
+    public void onJoin(String token, String host, Consumer<JoinRequest.Answer> done) {
       throw new AssertionError("a join token");
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 
 /**
  * A real listener and real peer connections on real event loops, with request handlers of the test.
@@ -159,10 +160,11 @@ final class ToyServer implements AutoCloseable {
     }
 
     @Override
-    public JoinRequest.Answer join(String token) {
-      return token.equals("valid")
-          ? new JoinRequest.Answer.Accepted("the authority")
-          : new JoinRequest.Answer.Refused("its token is " + token);
+    public void join(String token, String host, Consumer<JoinRequest.Answer> done) {
+      done.accept(
+          token.equals("valid")
+              ? new JoinRequest.Answer.Accepted("the authority")
+              : new JoinRequest.Answer.Refused("its token is " + token));
     }
 
     @Override

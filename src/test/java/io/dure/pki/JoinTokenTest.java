@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -42,7 +43,18 @@ class JoinTokenTest {
 
   @Test
   void noBitCanBeChanged() throws Exception {
-    String text = token().text();
+    assertNoBitCanBeChanged(token().text());
+    assertNoBitCanBeChanged(
+        JoinToken.create(authority, NOW, JoinToken.LIFE, OptionalInt.of(2)).text());
+  }
+
+  @Test
+  void tokenWithoutLimitKeepsTheFormatOfEarlierReleases() throws Exception {
+    byte[] bytes = Base64.getUrlDecoder().decode(token().text().substring("dure-join-".length()));
+    assertThat(bytes).hasSize(53).startsWith(1);
+  }
+
+  private static void assertNoBitCanBeChanged(String text) {
     byte[] bytes = Base64.getUrlDecoder().decode(text.substring("dure-join-".length()));
     for (int i = 0; i < bytes.length; i++) {
       byte[] changed = bytes.clone();

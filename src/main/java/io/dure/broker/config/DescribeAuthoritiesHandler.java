@@ -65,6 +65,9 @@ public final class DescribeAuthoritiesHandler
     Optional<Denial> denial =
         Denial.onCluster(
             context.access(), step == Step.SHOW ? AclOperation.DESCRIBE : AclOperation.ALTER);
+    if (denial.isEmpty() && step != Step.SHOW && !authorities.equals(CertificateAuthorities.NONE)) {
+      denial = Denial.ifAnonymous(context);
+    }
     if (denial.isPresent()) {
       refuse(result, denial.get().error(), denial.get().text());
       reply.send(response);

@@ -2,6 +2,7 @@ package io.dure.broker.request;
 
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
+import io.dure.wire.Request;
 import io.dure.wire.WireError;
 import java.util.Optional;
 
@@ -22,6 +23,22 @@ public record Denial(WireError error, String text) {
   /** {@link #of} for the cluster itself. */
   public static Optional<Denial> onCluster(Access access, AclOperation operation) {
     return of(access, operation, ResourceType.CLUSTER, ResourceType.CLUSTER_NAME);
+  }
+
+  /**
+   * Denies a request that grants lasting access to a secure cluster unless the client has logged
+   * in. Anonymous clients are super users while {@code ssl.allow.plaintext} is set, and every
+   * connection without TLS is anonymous.
+   */
+  public static Optional<Denial> ifAnonymous(RequestContext context) {
+    return context.principal().equals(Request.ANONYMOUS)
+        ? Optional.of(
+            new Denial(
+                WireError.CLUSTER_AUTHORIZATION_FAILED,
+                "Cluster authorization failed: on a secure cluster this request needs a login over"
+                    + " TLS. Use --command-config with client/admin.properties from the first"
+                    + " node's data directory."))
+        : Optional.empty();
   }
 
   private static Denial lacking(AclOperation operation, ResourceType type) {

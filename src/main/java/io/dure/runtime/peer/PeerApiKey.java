@@ -32,5 +32,8 @@ public final class PeerApiKey {
   /** Asks for compacted batches to repair a log, if both logs are compacted compatibly. */
   public static final short RECORDS_IF_COMPATIBLE = -9;
 
+  /** Asks the controller to record the creation, a use or the revocation of a join token. */
+  public static final short JOIN_TOKEN = -20;
+
   private PeerApiKey() {}
 }

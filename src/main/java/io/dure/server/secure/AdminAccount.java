@@ -2,13 +2,17 @@ package io.dure.server.secure;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.security.ScramKeys;
 import io.dure.pki.AdminFiles;
+import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import io.dure.wire.WireError;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import javax.crypto.SecretKeyFactory;
@@ -25,15 +29,15 @@ public final class AdminAccount {
   private static final long ANSWER_MS = 5_000;
 
   private final NodeClient client;
-  private final NodeId self;
+  private final Cluster cluster;
   private final String bootstrap;
 
   /**
    * @param bootstrap where clients connect first: HOST:PORT, with commas
    */
-  public AdminAccount(NodeClient client, NodeId self, String bootstrap) {
+  public AdminAccount(NodeClient client, Cluster cluster, String bootstrap) {
     this.client = client;
-    this.self = self;
+    this.cluster = cluster;
     this.bootstrap = bootstrap;
   }
 
@@ -41,9 +45,25 @@ public final class AdminAccount {
     return bootstrap;
   }
 
+  /**
+   * Whether the password of a new cluster may be set: {@code admin} has none yet, or has this one
+   * already, perhaps for one mechanism only. The node must have caught up with the metadata.
+   */
+  boolean acceptsInitial(String password) {
+    return cluster.image().credentials().of(AdminFiles.ADMIN).entrySet().stream()
+        .allMatch(each -> matches(each.getKey(), each.getValue(), password));
+  }
+
+  private static boolean matches(
+      ScramMechanism mechanism, ScramCredential stored, String password) {
+    byte[] salt = Base64.getDecoder().decode(stored.salt());
+    byte[] salted = salted(mechanism, password, salt, stored.iterations());
+    return stored.equals(ScramKeys.credential(mechanism, salt, salted, stored.iterations()));
+  }
+
   /** Returns why the cluster did not take the password; empty if it did. Blocks. */
   Optional<String> setPassword(String password) {
-    return setPassword(client, self, AdminFiles.ADMIN, password);
+    return setPassword(client, cluster.self(), AdminFiles.ADMIN, password);
   }
 
   /** Like {@link #setPassword(String)}, for any user. */
@@ -85,10 +105,11 @@ public final class AdminAccount {
         .setMechanism((byte) mechanism.code())
         .setIterations(ITERATIONS)
         .setSalt(salt)
-        .setSaltedPassword(salted(mechanism, password, salt));
+        .setSaltedPassword(salted(mechanism, password, salt, ITERATIONS));
   }
 
-  private static byte[] salted(ScramMechanism mechanism, String password, byte[] salt) {
+  private static byte[] salted(
+      ScramMechanism mechanism, String password, byte[] salt, int iterations) {
     String hash =
         switch (mechanism) {
           case SHA_256 -> "SHA256";
@@ -101,7 +122,7 @@ public final class AdminAccount {
         };
     try {
       return SecretKeyFactory.getInstance("PBKDF2WithHmac" + hash)
-          .generateSecret(new PBEKeySpec(password.toCharArray(), salt, ITERATIONS, bits))
+          .generateSecret(new PBEKeySpec(password.toCharArray(), salt, iterations, bits))
           .getEncoded();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("every JDK has the hash functions of SCRAM", e);

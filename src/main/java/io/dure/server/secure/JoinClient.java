@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class JoinClient {
   private static final Logger log = LoggerFactory.getLogger(JoinClient.class);
   private static final int CONNECT_MS = 1_500;
-  private static final int ANSWER_MS = 5_000;
+  private static final int ANSWER_MS = 10_000;
   private static final int RETRY_MS = 200;
   private static final int LOGGED_EVERY = 50;
   private static final int MAX_ANSWER_BYTES = 1 << 16;
@@ -79,12 +79,15 @@ final class JoinClient {
         socket.getOutputStream().write(JoinRequest.requestFrame(token.text()).array());
         return switch (JoinRequest.readAnswer(receive(socket))) {
           case JoinRequest.Answer.Accepted(String authority) -> authority;
+          case JoinRequest.Answer.Undecided _ ->
+              throw new IOException(
+                  "it cannot check the token without a controller; its log has the remedy");
           case JoinRequest.Answer.Refused _ ->
               throw new ConfigException(
-                  ("the node at %s does not take this join token, which ends at %s; make another on a node of the cluster: "
+                  ("the node at %s does not take join token %s, which ends at %s and may have been revoked or used up (that node's log has the reason); make another on a node of the cluster: "
                           + DURE
                           + " token")
-                      .formatted(member, token.end()));
+                      .formatted(member, token.id(), token.end()));
         };
       }
     }
@@ -93,7 +96,7 @@ final class JoinClient {
   private static ByteBuffer receive(Socket socket) throws IOException {
     var in = new DataInputStream(socket.getInputStream());
     int bytes = in.readInt();
-    if (bytes < Integer.BYTES || bytes > MAX_ANSWER_BYTES) {
+    if ((bytes != 0 && bytes < Integer.BYTES) || bytes > MAX_ANSWER_BYTES) {
       throw new IOException("an answer of " + bytes + " bytes");
     }
     var body = new byte[bytes];

@@ -7,10 +7,10 @@ import io.dure.base.Endpoint;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.Authorities;
 import io.dure.pki.JoinToken;
+import io.dure.pki.PendingToken;
 import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityFolder;
 import io.dure.server.ConfigException;
-import io.dure.wire.JoinRequest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,9 +58,10 @@ public final class NodeSecurity {
    *
    * @param data the data folder, which this process has locked
    * @param members where members may answer
+   * @param isUnused whether no node has run in the data directory yet
    */
   public static NodeSecurity open(
-      Path data, Optional<JoinToken> token, List<Endpoint> members, Clock clock)
+      Path data, Optional<JoinToken> token, List<Endpoint> members, boolean isUnused, Clock clock)
       throws ConfigException, InterruptedException {
     SecurityFolder folder = SecurityFolder.in(data);
     try {
@@ -70,6 +72,9 @@ public final class NodeSecurity {
         } else {
           password = Optional.of(found(folder, clock));
         }
+      }
+      if (isUnused) {
+        folder.markAdminPasswordInitial();
       }
       if (PrivateFiles.isOpenToOthers(data)) {
         log.warn(
@@ -101,7 +106,7 @@ public final class NodeSecurity {
    */
   public synchronized void renew(Collection<String> hosts) throws ConfigException {
     try {
-      if (folder.renew(hosts, Instant.ofEpochMilli(clock.wallMs()))) {
+      if (folder.renew(hosts, now())) {
         log.info("this node has a new certificate, for {}", hosts);
       }
     } catch (IOException | GeneralSecurityException e) {
@@ -137,7 +142,7 @@ public final class NodeSecurity {
     }
     try {
       folder.store(next);
-      folder.renew(hosts, Instant.ofEpochMilli(clock.wallMs()));
+      folder.renew(hosts, now());
       certificates.takeUp();
     } catch (IOException | GeneralSecurityException e) {
       log.error("cannot change the certificate authorities", e);
@@ -168,34 +173,31 @@ public final class NodeSecurity {
 
   // ---- tokens
 
-  /** Answers a new node that shows a join token. */
-  public JoinRequest.Answer answer(String shown) {
-    Authorities here = authorities;
-    try {
-      Optional<JoinToken> token = JoinToken.read(shown);
-      Optional<String> objection =
-          token.isEmpty()
-              ? Optional.of("it shows something else than a join token")
-              : token.get().objection(here.current(), Instant.ofEpochMilli(clock.wallMs()));
-      if (objection.isPresent()) {
-        return new JoinRequest.Answer.Refused(objection.get());
-      }
-      log.info("a new node gets the cluster's certificate authority, as it has a join token");
-      return new JoinRequest.Answer.Accepted(here.keyPem() + here.certificatePem());
-    } catch (GeneralSecurityException e) {
-      log.error("cannot check a join token", e);
-      return new JoinRequest.Answer.Refused("its token cannot be checked: " + e.getMessage());
-    }
+  Path data() {
+    return data;
+  }
+
+  Instant now() {
+    return Instant.ofEpochMilli(clock.wallMs());
   }
 
   /** Makes a token that lets further nodes in. */
-  public String joinToken(Duration life) {
+  JoinToken joinToken(Duration life, OptionalInt maxUses) {
     try {
-      return JoinToken.create(authorities.current(), Instant.ofEpochMilli(clock.wallMs()), life)
-          .text();
+      return JoinToken.create(authorities.current(), now(), life, maxUses);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot make a join token", e);
     }
+  }
+
+  private String firstToken() throws ConfigException {
+    JoinToken token = joinToken(JoinToken.LIFE, OptionalInt.empty());
+    try {
+      PendingToken.of(data, token).store();
+    } catch (IOException e) {
+      throw new ConfigException("cannot write to %s: %s".formatted(data, e));
+    }
+    return token.text();
   }
 
   // ---- the admin
@@ -207,13 +209,18 @@ public final class NodeSecurity {
    */
   Optional<String> setAdminPassword(AdminAccount admin) throws ConfigException {
     try {
+      Optional<String> initialRefusal = setInitialPassword(admin);
+      if (initialRefusal.isPresent()) {
+        return initialRefusal;
+      }
       Optional<String> password = folder.adminPasswordToSet();
       if (password.isEmpty()) {
         return Optional.empty();
       }
       Optional<String> refusal = admin.setPassword(password.get());
       if (refusal.isEmpty()) {
-        keepAdminPassword(admin, password.get());
+        writeClientFiles(admin, password.get());
+        folder.forgetAdminPassword(password.get());
         log.info("the user {} has a new password", AdminFiles.ADMIN);
       }
       return refusal;
@@ -222,10 +229,32 @@ public final class NodeSecurity {
     }
   }
 
-  private synchronized void keepAdminPassword(AdminAccount admin, String password)
+  private Optional<String> setInitialPassword(AdminAccount admin)
+      throws IOException, GeneralSecurityException {
+    Optional<String> password = folder.initialAdminPassword();
+    if (password.isEmpty()) {
+      return Optional.empty();
+    }
+    if (admin.acceptsInitial(password.get())) {
+      Optional<String> refusal = admin.setPassword(password.get());
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+      writeClientFiles(admin, password.get());
+    } else {
+      log.info(
+          "the initial password of the user admin is discarded, because the cluster already has"
+              + " another one; for new client files, run {} user password admin --data {}",
+          DURE,
+          data);
+    }
+    folder.forgetInitialAdminPassword();
+    return Optional.empty();
+  }
+
+  private synchronized void writeClientFiles(AdminAccount admin, String password)
       throws IOException, GeneralSecurityException {
     new AdminFiles(admin.bootstrap(), password, authorities.certificatePem()).write(data);
-    folder.forgetAdminPassword(password);
   }
 
   /**
@@ -233,7 +262,7 @@ public final class NodeSecurity {
    *
    * @param isTerminal whether a person reads it: secrets go nowhere else, as a file would keep them
    */
-  public List<String> introduction(boolean isTerminal) {
+  public List<String> introduction(boolean isTerminal) throws ConfigException {
     if (firstPassword.isEmpty()) {
       return List.of();
     }
@@ -241,7 +270,7 @@ public final class NodeSecurity {
     var lines = new ArrayList<String>();
     if (isTerminal) {
       lines.add("  admin password  " + firstPassword.get() + "  (shown once)");
-      lines.add("  join token      " + joinToken(JoinToken.LIFE) + "  (good for 30 minutes)");
+      lines.add("  join token      " + firstToken() + "  (good for 30 minutes)");
     } else {
       lines.add("  join token      " + DURE + " token --data " + data);
     }

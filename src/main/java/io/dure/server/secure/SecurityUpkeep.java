@@ -1,6 +1,7 @@
 package io.dure.server.secure;
 
 import io.dure.server.ConfigException;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -8,12 +9,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks after the security of a node while it serves: gives the cluster the admin's password that
- * waits in the data folder, and renews the node's certificate. Runs on a thread of its own, as both
- * may block.
+ * waits in the data directory, reports join tokens that were created there, and renews the node's
+ * certificate. Runs on a thread of its own, as these may block.
  */
 public final class SecurityUpkeep {
   private static final Logger log = LoggerFactory.getLogger(SecurityUpkeep.class);
-  private static final long LOOK_EVERY_MS = 1_000;
+  private static final long LOOK_EVERY_MS = 500;
   private static final long RENEW_EVERY_MS = 3_600_000;
 
   /** For so long a new cluster does not say that it serves, unless its admin can log in. */
@@ -24,13 +25,19 @@ public final class SecurityUpkeep {
   private final NodeSecurity security;
   private final Supplier<? extends Collection<String>> hosts;
   private final AdminAccount admin;
+  private final NodeJoinTokens tokens;
   private String lastFailure = "";
+  private String lastTokenFailure = "";
 
   private SecurityUpkeep(
-      NodeSecurity security, Supplier<? extends Collection<String>> hosts, AdminAccount admin) {
+      NodeSecurity security,
+      Supplier<? extends Collection<String>> hosts,
+      AdminAccount admin,
+      NodeJoinTokens tokens) {
     this.security = security;
     this.hosts = hosts;
     this.admin = admin;
+    this.tokens = tokens;
   }
 
   /**
@@ -41,8 +48,9 @@ public final class SecurityUpkeep {
       NodeSecurity security,
       Supplier<? extends Collection<String>> hosts,
       AdminAccount admin,
+      NodeJoinTokens tokens,
       Runnable whenAdminCanLogIn) {
-    var upkeep = new SecurityUpkeep(security, hosts, admin);
+    var upkeep = new SecurityUpkeep(security, hosts, admin, tokens);
     Thread.ofVirtual().name("security").start(() -> upkeep.run(whenAdminCanLogIn));
   }
 
@@ -58,6 +66,7 @@ public final class SecurityUpkeep {
       for (long sinceMs = 0; ; sinceMs += LOOK_EVERY_MS) {
         Thread.sleep(LOOK_EVERY_MS);
         passwordIsSet();
+        recordTokens();
         if (sinceMs >= RENEW_EVERY_MS) {
           sinceMs = 0;
           renewCertificate();
@@ -81,6 +90,19 @@ public final class SecurityUpkeep {
     }
     lastFailure = failure;
     return failure.isEmpty();
+  }
+
+  private void recordTokens() {
+    String failure = "";
+    try {
+      tokens.recordPending();
+    } catch (IOException | RuntimeException e) {
+      failure = e.toString();
+    }
+    if (!failure.isEmpty() && !failure.equals(lastTokenFailure)) {
+      log.warn("cannot report the join tokens in the data directory: {}", failure);
+    }
+    lastTokenFailure = failure;
   }
 
   private void renewCertificate() {

@@ -47,17 +47,24 @@ class DescribeAuthoritiesHandlerTest {
   }
 
   @Test
+  void anonymousSuperUserTakesNoStep() {
+    assertThat(ask("authorities.add").errorMessage()).contains("needs a login");
+    assertThat(taken).isEmpty();
+  }
+
+  @Test
   void whoMayChangeTheClusterTakesSteps() {
+    cluster.principal = "User:ann";
     cluster.access = FakeAccess.of(Right.onCluster(AclOperation.ALTER));
 
     DescribeConfigsResult result = ask("authorities.add");
     ask("authorities.use.1a2b");
-    ask("authorities.drop.3c4d");
+    ask("authorities.drop.my-kafka.v2");
 
     assertThat(result.configs())
         .extracting(config -> config.name() + "=" + config.value())
         .containsExactly("node.1=new old", "certificates=PEM");
-    assertThat(taken).containsExactly("ADD", "USE1a2b", "DROP3c4d");
+    assertThat(taken).containsExactly("ADD", "USE1a2b", "DROPmy-kafka.v2");
   }
 
   @Test

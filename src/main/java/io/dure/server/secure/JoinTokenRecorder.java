@@ -1,0 +1,46 @@
+package io.dure.server.secure;
+
+import io.dure.broker.request.Cluster;
+import io.dure.broker.security.JoinTokenRpc;
+import io.dure.controller.Command;
+import io.dure.controller.CommandResult.Result;
+import io.dure.metadata.JoinTokenImage;
+import io.dure.metadata.SecurityLevel;
+import io.dure.wire.WireError;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Reports the events of join tokens to the controller. Blocks; safe for all threads. */
+record JoinTokenRecorder(Cluster cluster) {
+  private static final long TIMEOUT_MS = 3_000;
+
+  /** Additional wait for a node that is stopping and no longer runs its timers. */
+  private static final long GRACE_MS = 1_000;
+
+  /** Returns the controller's decision; empty if there was none in time. */
+  Optional<Result> record(Command.JoinTokenEvent event, JoinTokenImage token) {
+    if (!cluster.hasCaughtUp()) {
+      return Optional.empty();
+    }
+    Optional<String> obstacle = SecurityLevel.EXTENDED.obstacle(cluster.image());
+    if (obstacle.isPresent()) {
+      // The controller may not know the request, and no limit or revocation has been recorded.
+      boolean needsRecord = token.isLimited() || event == Command.JoinTokenEvent.REVOKE;
+      return Optional.of(
+          needsRecord ? new Result(WireError.UNSUPPORTED_VERSION, obstacle) : Result.DONE);
+    }
+    var response = new CompletableFuture<Optional<ByteBuffer>>();
+    cluster.requestController(
+        JoinTokenRpc.request(new Command.ChangeJoinToken(event, token, cluster.wallMs())),
+        cluster.nowMs() + TIMEOUT_MS,
+        Runnable::run,
+        response::complete);
+    return response
+        .completeOnTimeout(Optional.empty(), TIMEOUT_MS + GRACE_MS, TimeUnit.MILLISECONDS)
+        .join()
+        .map(JoinTokenRpc::result)
+        .filter(result -> result.error() != WireError.NOT_CONTROLLER);
+  }
+}

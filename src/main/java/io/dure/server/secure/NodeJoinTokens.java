@@ -1,0 +1,169 @@
+package io.dure.server.secure;
+
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.JoinTokens;
+import io.dure.controller.Command.JoinTokenEvent;
+import io.dure.controller.CommandResult.Result;
+import io.dure.metadata.JoinTokenImage;
+import io.dure.pki.JoinToken;
+import io.dure.pki.PendingToken;
+import io.dure.wire.WireError;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates, lists and revokes join tokens on a secure node, and logs it. Safe for all threads. */
+public final class NodeJoinTokens implements JoinTokens {
+  private static final Logger log = LoggerFactory.getLogger(NodeJoinTokens.class);
+  private static final int MAX_CREATOR_CHARS = 300;
+
+  /** A request waits this long for the controller's decision to reach this node's image. */
+  private static final int VISIBLE_WITHIN_MS = 1_000;
+
+  private static final int POLL_MS = 5;
+
+  private final NodeSecurity security;
+  private final Cluster cluster;
+  private final JoinTokenRecorder recorder;
+
+  public NodeJoinTokens(NodeSecurity security, Cluster cluster) {
+    this.security = security;
+    this.cluster = cluster;
+    this.recorder = new JoinTokenRecorder(cluster);
+  }
+
+  static JoinTokenImage unused(String id, Instant end, OptionalInt maxUses, String creator) {
+    return new JoinTokenImage(
+        id,
+        end.toEpochMilli(),
+        maxUses.orElse(JoinTokenImage.UNLIMITED),
+        0,
+        false,
+        creator.substring(0, Math.min(creator.length(), MAX_CREATOR_CHARS)));
+  }
+
+  private Optional<JoinTokenImage> recorded(String id) {
+    return cluster.image().joinTokens().get(id);
+  }
+
+  @Override
+  public String create(int minutes, OptionalInt maxUses, String client) throws Rejected {
+    int uses = maxUses.orElse(1);
+    if (minutes < 1 || minutes > JoinToken.MAX_MINUTES || uses < 1 || uses > JoinToken.MAX_USES) {
+      throw new Rejected(
+          WireError.INVALID_REQUEST,
+          "A join token is valid for 1 to %d minutes, and its limit is 1 to %d uses."
+              .formatted(JoinToken.MAX_MINUTES, JoinToken.MAX_USES));
+    }
+    Duration life = Duration.ofMinutes(minutes);
+    JoinToken token = security.joinToken(life, maxUses);
+    // Tokens without a limit are equal if they expire in the same second.
+    while (recorded(token.id()).isPresent()) {
+      life = life.plusSeconds(1);
+      token = security.joinToken(life, maxUses);
+    }
+    JoinTokenImage created = unused(token.id(), token.end(), maxUses, client);
+    Optional<Result> result = recorder.record(JoinTokenEvent.CREATE, created);
+    if (created.isLimited()) {
+      require(result);
+    }
+    logCreation(created);
+    return token.text();
+  }
+
+  private static void logCreation(JoinTokenImage token) {
+    log.info(
+        "join token {} was created by {}; it is valid until {} for {} uses",
+        token.id(),
+        token.creator(),
+        Instant.ofEpochMilli(token.endMs()),
+        token.isLimited() ? token.maxUses() : "unlimited");
+  }
+
+  private static void require(Optional<Result> decided) throws Rejected {
+    Result result =
+        decided.orElseThrow(() ->
+            new Rejected(
+                WireError.REQUEST_TIMED_OUT, "No active controller could be reached in time."));
+    if (!result.isDone()) {
+      throw new Rejected(result.error(), result.message().orElse(""));
+    }
+  }
+
+  /** Reports the tokens that were created from the data directory, while there is a controller. */
+  void recordPending() throws IOException {
+    for (PendingToken pending : PendingToken.in(security.data())) {
+      String creator =
+          "local user %s on node %d".formatted(pending.owner(), cluster.self().value());
+      JoinTokenImage token = unused(pending.id(), pending.end(), pending.maxUses(), creator);
+      Optional<Result> result = recorder.record(JoinTokenEvent.CREATE, token);
+      if (result.isEmpty()) {
+        return;
+      }
+      logCreation(token);
+      result.get().message().ifPresent(why -> log.warn("join token {}: {}", token.id(), why));
+      pending.delete();
+    }
+  }
+
+  @Override
+  public List<Listed> list() {
+    try {
+      String ofCurrentCa = JoinToken.idPrefix(security.authorities().current());
+      return cluster.image().joinTokens().values().stream()
+          .filter(token -> token.endMs() > cluster.wallMs())
+          .map(token -> new Listed(token, state(token, ofCurrentCa)))
+          .toList();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot encode the CA's certificate", e);
+    }
+  }
+
+  private static State state(JoinTokenImage token, String ofCurrentCa) {
+    if (token.revoked()) {
+      return State.REVOKED;
+    }
+    if (token.uses() >= token.maxUses()) {
+      return State.USED;
+    }
+    return token.id().startsWith(ofCurrentCa) ? State.ACTIVE : State.SUPERSEDED;
+  }
+
+  @Override
+  public void revoke(String id, OptionalLong endMs, String client) throws Rejected {
+    Optional<JoinTokenImage> token = endMs.isPresent() ? recorded(id) : awaitRecorded(id);
+    if (token.isEmpty() && endMs.isEmpty()) {
+      throw new Rejected(
+          WireError.INVALID_REQUEST,
+          "The cluster has no record of join token %s. Check the id with %s token list, or pass the token itself instead of its id."
+              .formatted(id, DURE));
+    }
+    require(
+        recorder.record(
+            JoinTokenEvent.REVOKE,
+            token.orElseGet(() ->
+                unused(id, Instant.ofEpochMilli(endMs.getAsLong()), OptionalInt.empty(), ""))));
+    log.info("join token {} was revoked by {}", id, client);
+  }
+
+  /** The token may just have been created through another broker. */
+  private Optional<JoinTokenImage> awaitRecorded(String id) {
+    try {
+      for (int ms = 0; ms < VISIBLE_WITHIN_MS && recorded(id).isEmpty(); ms += POLL_MS) {
+        Thread.sleep(POLL_MS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return recorded(id);
+  }
+}

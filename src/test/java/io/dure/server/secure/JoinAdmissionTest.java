@@ -1,0 +1,144 @@
+package io.dure.server.secure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.base.NodeId;
+import io.dure.broker.ControllerRequestHandler;
+import io.dure.broker.FakeCluster;
+import io.dure.broker.RealController;
+import io.dure.broker.request.JoinTokens;
+import io.dure.metadata.MetadataRecord;
+import io.dure.pki.Authorities;
+import io.dure.pki.ClusterAuthority;
+import io.dure.pki.JoinToken;
+import io.dure.pki.PendingToken;
+import io.dure.runtime.loop.SystemClock;
+import io.dure.runtime.loop.SystemRng;
+import io.dure.wire.JoinRequest.Answer;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Join tokens on one node, with and without a controller. */
+class JoinAdmissionTest {
+  @TempDir private Path data;
+  private final FakeCluster cluster = new FakeCluster();
+
+  @SuppressWarnings("NullAway.Init")
+  private NodeSecurity security;
+
+  @SuppressWarnings("NullAway.Init")
+  private NodeJoinTokens tokens;
+
+  @BeforeEach
+  void start() throws Exception {
+    voters(3);
+    security = NodeSecurity.open(data, Optional.empty(), List.of(), true, new SystemClock());
+    tokens = new NodeJoinTokens(security, cluster);
+  }
+
+  private void voters(int count) {
+    cluster.write(
+        new MetadataRecord.VotersChanged(
+            IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList()));
+    RealController.attach(cluster);
+  }
+
+  private void loseController() {
+    cluster.controllerRequests =
+        new ControllerRequestHandler((_, done) -> done.accept(Optional.empty()), new SystemRng());
+  }
+
+  private Answer join(String token) {
+    return new JoinAdmission(security, Optional.of(cluster)).decide(token, "10.0.0.2");
+  }
+
+  private List<JoinTokens.State> states() {
+    return tokens.list().stream().map(JoinTokens.Listed::state).toList();
+  }
+
+  @Test
+  void limitedTokenIsUsedUp() throws Exception {
+    String token = tokens.create(30, OptionalInt.of(1), "ann");
+    assertThat(states()).containsExactly(JoinTokens.State.ACTIVE);
+
+    assertThat(join(token)).isInstanceOf(Answer.Accepted.class);
+    assertThat(join(token)).isInstanceOf(Answer.Refused.class);
+    assertThat(states()).containsExactly(JoinTokens.State.USED);
+  }
+
+  @Test
+  void unrecordedTokenWorksUntilItIsRevokedAndItsSuccessorIsAnother() throws Exception {
+    JoinToken token = security.joinToken(JoinToken.LIFE, OptionalInt.empty());
+    tokens.revoke(token.id(), OptionalLong.of(token.end().toEpochMilli()), "ann");
+
+    assertThat(join(token.text())).isInstanceOf(Answer.Refused.class);
+    assertThat(join(tokens.create(30, OptionalInt.empty(), "ann")))
+        .isInstanceOf(Answer.Accepted.class);
+  }
+
+  @Test
+  void withoutControllerOnlyUnreportedLocalTokenWithoutLimitIsAccepted() throws Exception {
+    String reported = tokens.create(60, OptionalInt.empty(), "ann");
+    loseController();
+    JoinToken local = security.joinToken(JoinToken.LIFE, OptionalInt.empty());
+    JoinToken limited = security.joinToken(JoinToken.LIFE, OptionalInt.of(1));
+    PendingToken.of(data, local).store();
+    PendingToken.of(data, limited).store();
+    tokens.recordPending();
+
+    assertThat(join(reported)).isInstanceOf(Answer.Undecided.class);
+    assertThat(join(limited.text())).isInstanceOf(Answer.Undecided.class);
+    assertThat(join(local.text())).isInstanceOf(Answer.Accepted.class);
+
+    RealController.attach(cluster);
+    tokens.recordPending();
+    assertThat(PendingToken.in(data)).isEmpty();
+    assertThat(tokens.list()).hasSize(3);
+  }
+
+  @Test
+  void oneOfTwoVotersAdmitsTheOtherOnceItHasCaughtUp() throws Exception {
+    voters(2);
+    String token = tokens.create(30, OptionalInt.empty(), "ann");
+    loseController();
+
+    assertThat(join(token)).isInstanceOf(Answer.Accepted.class);
+    cluster.caughtUp = false;
+    assertThat(join(token)).isInstanceOf(Answer.Undecided.class);
+  }
+
+  @Test
+  void brokerEnforcesTheCommandsRanges() {
+    assertThatThrownBy(() -> tokens.create(43_201, OptionalInt.empty(), "ann"))
+        .hasMessageContaining("1 to 43200 minutes");
+    assertThatThrownBy(() -> tokens.create(30, OptionalInt.of(0), "ann"))
+        .isInstanceOf(JoinTokens.Rejected.class);
+  }
+
+  @Test
+  void tokenOfReplacedCaIsRejected() throws Exception {
+    String token = tokens.create(30, OptionalInt.empty(), "ann");
+    ClusterAuthority first = security.authorities().current();
+    ClusterAuthority second = ClusterAuthority.create(Instant.now());
+    while (JoinToken.idPrefix(second).equals(JoinToken.idPrefix(first))) {
+      second = ClusterAuthority.create(Instant.now());
+    }
+    List<String> hosts = List.of("localhost");
+    assertThat(security.take(new Authorities(first, Optional.of(second)), hosts, () -> {}))
+        .isEmpty();
+    assertThat(security.take(new Authorities(second, Optional.of(first)), hosts, () -> {}))
+        .isEmpty();
+
+    assertThat(join(token)).isInstanceOf(Answer.Refused.class);
+    assertThat(states()).containsExactly(JoinTokens.State.SUPERSEDED);
+  }
+}
