@@ -38,7 +38,11 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private final InetSocketAddress remote;
   private final InboundFrames frames;
   private final SendQueue unsent;
+  private final ResponseAccount responses;
   private final RequestPipeline requests;
+
+  /** Takes the memory for requests that are much larger decoded than in their frames. */
+  private final MemoryClaim decodedClaim;
 
   /** Empty if the listener asks for no login. */
   private final Optional<ConnectionLogin> login;
@@ -60,6 +64,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
 
   /** Written by the connection's loop, read by all. */
   private volatile long lastTrafficMs;
+
+  /** When the socket last took bytes. */
+  private long lastWriteMs;
 
   /** The last bytes were read while the client had to wait for its quotas. */
   private boolean readInPause;
@@ -120,6 +127,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     this.transport =
         transport.apply(sockets.register(accepted.socket(), SelectionKey.OP_READ, this));
     this.unsent = new SendQueue(sockets, this);
+    this.responses =
+        new ResponseAccount(
+            inbound.responseMemory(), unsent, () -> sockets.loop().run(this::evict));
+    this.decodedClaim = new MemoryClaim(sockets, this::onDecodedMemory);
     this.login =
         accepted
             .security()
@@ -149,7 +160,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   }
 
   private FrameLimits beforeLogin(int maxFrameBytes) {
-    return new FrameLimits(maxFrameBytes, NetSettings.LOGIN_FIRST_BYTES, inbound.loginMemory());
+    return new FrameLimits(maxFrameBytes, inbound.loginMemory());
   }
 
   /** Names the client by its certificate; a login names it anew. */
@@ -186,9 +197,11 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private void read() throws IOException {
     ByteBuffer in = sockets.readBuffer();
     readInPause = requests.isPaused();
-    if (readInPause && transport instanceof PlaintextTransportLayer) {
-      // Up to the end of the request that has begun. TLS reads whole records, and few at a time.
-      in.limit(Math.min(in.capacity(), frames.missingBytes()));
+    if (transport instanceof PlaintextTransportLayer) {
+      // In a pause, up to the end of the request that has begun. TLS reads whole records, and few
+      // at a time.
+      int wanted = readInPause ? frames.missingBytes() : in.capacity();
+      in.limit(Math.min(in.capacity(), Math.min(wanted, frames.readableBytes())));
     }
     int n = transport.read(in);
     if (n < 0) {
@@ -211,12 +224,8 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     if (closed) {
       return;
     }
-    long written = unsent.flush(transport);
-    if (written > 0) {
-      lastTrafficMs = inbound.nowMs();
-      sockets.traffic().written(written);
-    }
-    if (!unsent.isEmpty()) {
+    write();
+    if (closed || !unsent.isEmpty()) {
       return;
     }
     if (unsent.closeReason().isPresent()) {
@@ -226,6 +235,16 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     }
   }
 
+  private void write() throws IOException {
+    long written = unsent.flush(transport);
+    if (written > 0) {
+      lastWriteMs = inbound.nowMs();
+      lastTrafficMs = lastWriteMs;
+      sockets.traffic().written(written);
+    }
+    responses.afterWrite(lastWriteMs);
+  }
+
   // ---- requests
 
   @Override
@@ -233,6 +252,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     return unsent.closeReason().isPresent()
         || joining
         || requests.isFull()
+        || responses.isOverdrawn()
         || (login.isPresent() && login.get().isBusy());
   }
 
@@ -300,7 +320,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private void onRequest(ByteBuffer frame) {
     Optional<RequestSink> sink = inbound.sink();
     RequestFrame request =
-        RequestFrame.decode(frame.duplicate(), sink.map(RequestSink::served).orElse(Set.of()));
+        RequestFrame.decode(
+            frame.duplicate(),
+            sink.map(RequestSink::served).orElse(Set.of()),
+            inbound.sizes().decodedBytes());
     switch (request) {
       case RequestFrame.Hello(int correlationId, PeerHello hello) -> {
         frames.free(frame);
@@ -319,13 +342,14 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
       }
       case RequestFrame _ when reserved -> {
         frames.free(frame);
-        close("%d connections are open".formatted(inbound.maxConnections()));
+        closeAsSurplus();
       }
       case RequestFrame _ when sink.isEmpty() -> {
         frames.hold(frame);
         inbound.whenOpen(whenOpen);
       }
       case RequestFrame _ when waitsForItsTurn(sink.get()) -> frames.hold(frame);
+      case RequestFrame.Decoded decoded when !takeMemoryFor(decoded) -> frames.hold(frame);
       case RequestFrame.Decoded decoded -> {
         countAsRequest(frame);
         requests.start(decoded, frame, sink.get());
@@ -338,6 +362,24 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
         frames.free(frame);
         close(reason);
       }
+      case RequestFrame.TooLarge tooLarge -> {
+        frames.free(frame);
+        closeFor(
+            Overload.REQUEST_TOO_LARGE,
+            "its %s request of %d bytes has too many entries for the heap"
+                .formatted(tooLarge.api().name, frame.limit()));
+      }
+    }
+  }
+
+  private boolean takeMemoryFor(RequestFrame.Decoded request) {
+    long bytes = RequestPipeline.decodedBytes(request);
+    return bytes == 0 || decodedClaim.take(inbound.memory(), RequestMemory.Kind.DECODED, bytes);
+  }
+
+  private void onDecodedMemory() {
+    if (unsent.closeReason().isEmpty()) {
+      frames.release();
     }
   }
 
@@ -362,6 +404,11 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   }
 
   private void afterResponses() {
+    responses.update();
+    if (responses.isOverdrawn()) {
+      // One turn of the event loop could otherwise queue a response for each of its connections.
+      sockets.call(this, this::write);
+    }
     if (frames.isHolding() && requests.isEmpty() && unsent.closeReason().isEmpty()) {
       frames.release();
     } else {
@@ -459,9 +506,40 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
           "they use TLS, and this port has none; set security.protocol=%s in the client, or"
                   .formatted(login.isPresent() ? "SASL_PLAINTEXT" : "PLAINTEXT")
               + " listeners=%s://HOST:PORT here".formatted(login.isPresent() ? "SASL_SSL" : "SSL"));
+    } else if (!limited
+        && announcedBytes > 0
+        && announcedBytes <= inbound.settings().maxFrameBytes()) {
+      closeFor(
+          Overload.REQUEST_TOO_LARGE,
+          "its request has %d bytes, and the heap can hold one of %d"
+              .formatted(announcedBytes, inbound.sizes().frameBytes()));
     } else {
       close("a frame of " + announcedBytes + " bytes is not a request, or too large");
     }
+  }
+
+  @Override
+  public void onNoMemory() {
+    closeFor(Overload.NO_REQUEST_MEMORY, "there is no memory for its request");
+  }
+
+  private void evict() {
+    closeFor(
+        Overload.RESPONSES_NOT_READ,
+        "it has not read %d bytes of responses, and the memory for responses is full"
+            .formatted(unsent.retainedBytes()));
+  }
+
+  private void closeFor(Overload kind, String detail) {
+    if (!closed) {
+      inbound.onOverload(remote.getAddress(), kind, detail);
+      close("");
+    }
+  }
+
+  private void closeAsSurplus() {
+    inbound.onTooManyConnections();
+    close("");
   }
 
   /** Closes the connection of somebody who is likely to try again for ever. */
@@ -479,11 +557,19 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     if (peer.isPresent()) {
       return;
     }
+    if (frames.waitsForMemory() || decodedClaim.isWaiting()) {
+      lastTrafficMs = inbound.nowMs(); // the client is not silent: its socket is not read
+    }
     long silentMs = silentMs();
     if (reserved && silentMs > NetSettings.RESERVED_SILENCE_MS) {
-      close("%d connections are open".formatted(inbound.maxConnections()));
-    } else if (frames.waitsForMemory() && silentMs > NetSettings.NO_ROOM_MS) {
-      close("no room for a request of " + frames.announcedBytes() + " bytes");
+      closeAsSurplus();
+    } else if (!frames.checkWait() || !decodedClaim.checkProgress()) {
+      onNoMemory();
+    } else if (!frames.checkPace()) {
+      closeFor(
+          Overload.REQUEST_TOO_SLOW,
+          "its request of %d bytes arrives too slowly, and other requests wait for memory"
+              .formatted(frames.announcedBytes()));
     } else if (frames.isMidFrame() && silentMs > NetSettings.STALLED_MS) {
       close("a request of " + frames.announcedBytes() + " bytes does not go on");
     } else if (silentMs > inbound.settings().idleMs() && requests.isEmpty()) {
@@ -511,6 +597,9 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     inbound.disconnected();
     inbound.doesNotWait(whenOpen);
     frames.close();
+    decodedClaim.close();
+    unsent.clear();
+    responses.update();
     login.ifPresent(ConnectionLogin::close);
     try {
       transport.close();

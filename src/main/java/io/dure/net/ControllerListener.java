@@ -2,7 +2,9 @@ package io.dure.net;
 
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import io.dure.wire.Request;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class ControllerListener {
   private static final int MAX_FRAME_BYTES = 64 << 10;
   private static final long REQUEST_BYTES = 1 << 20;
+  private static final long BUDGET_BYTES = 64 * REQUEST_BYTES;
   private static final long IDLE_MS = 10_000;
   private static final int MAX_CONNECTIONS = 64;
 
@@ -50,7 +53,9 @@ public final class ControllerListener {
         new PeerHello(
             self.node(), self.process(), Optional.empty(), self.endpoint(), List.of(), List.of());
     var settings = new NetSettings(MAX_FRAME_BYTES, REQUEST_BYTES, IDLE_MS, MAX_CONNECTIONS, 0);
-    var inbound = new InboundConnections(settings, clock, security, new Redirect(disclosed));
+    var memory = new MemoryAccounts(MemoryBudget.ofHeap(BUDGET_BYTES));
+    var inbound =
+        new InboundConnections(settings, memory, clock, security, new Redirect(disclosed));
     inbound.open(new NoApis());
     return new ControllerListener(Listener.bind(address, loops, inbound, security.listener()));
   }

@@ -1,10 +1,13 @@
 package io.dure.net;
 
 import io.dure.base.Clock;
+import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import io.dure.wire.RequestSink;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,13 +48,22 @@ final class InboundConnections {
   private final BrokerSecurity brokers;
   private final RefusalLog refusals;
   private final RefusalLog failedLogins;
-  private final RequestMemory loginMemory = new RequestMemory(NetSettings.LOGIN_BYTES);
+  private final RefusalLog overloads;
+  private final RequestMemory loginMemory;
+  private final MemoryAccounts accounts;
+  private final RequestSizes sizes;
+  private final ResponseMemory responseMemory;
   private final AtomicInteger connections = new AtomicInteger();
   private volatile int maxConnections;
   private volatile Optional<RequestSink> sink = Optional.empty();
   private final Set<Runnable> waitingForSink = new LinkedHashSet<>();
 
-  InboundConnections(NetSettings settings, Clock clock, BrokerSecurity brokers, PeerStreams peers) {
+  InboundConnections(
+      NetSettings settings,
+      MemoryAccounts accounts,
+      Clock clock,
+      BrokerSecurity brokers,
+      PeerStreams peers) {
     this.brokers = brokers;
     this.refusals = new RefusalLog(clock);
     this.failedLogins = new RefusalLog(clock);
@@ -59,7 +71,17 @@ final class InboundConnections {
     this.maxConnections = settings.maxConnections();
     this.clock = clock;
     this.peers = peers;
-    this.memory = new RequestMemory(settings.requestBytes());
+    this.overloads = new RefusalLog(clock);
+    this.accounts = accounts;
+    this.sizes = new RequestSizes(accounts);
+    this.memory =
+        new RequestMemory(
+            settings.requestBytes(),
+            sizes::frameBytes,
+            bytes -> accounts.add(MemoryShare.REQUESTS, bytes));
+    this.loginMemory =
+        new RequestMemory(Math.min(NetSettings.LOGIN_BYTES, accounts.budget().heapBytes() / 64));
+    this.responseMemory = new ResponseMemory(accounts);
   }
 
   NetSettings settings() {
@@ -90,6 +112,29 @@ final class InboundConnections {
   /** Memory for requests of clients that have not logged in yet. */
   RequestMemory loginMemory() {
     return loginMemory;
+  }
+
+  RequestSizes sizes() {
+    return sizes;
+  }
+
+  ResponseMemory responseMemory() {
+    return responseMemory;
+  }
+
+  /** Counts and logs that a client's connection is closed for lack of memory. */
+  void onOverload(InetAddress client, Overload kind, String detail) {
+    if (kind.isEviction()) {
+      accounts.countEvictions(kind.share(), 1);
+    } else {
+      accounts.countRejection(kind.share());
+    }
+    overloads.overloaded(client, kind, detail);
+  }
+
+  /** Logs that a connection is closed because of {@code max.connections}. */
+  void onTooManyConnections() {
+    overloads.tooManyConnections(maxConnections);
   }
 
   PeerStreams peers() {

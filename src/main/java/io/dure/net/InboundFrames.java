@@ -14,6 +14,8 @@ import org.apache.kafka.common.network.TransportLayer;
 final class InboundFrames {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
+  private static final int SCARCE_READ_BYTES = FrameReader.HEAD_BYTES;
+
   /** The connection that the frames are for. */
   interface Receiver {
     /** True while no further frame may be delivered. */
@@ -31,10 +33,13 @@ final class InboundFrames {
 
     /** Closes the connection, as it announces a frame of a length that no request has. */
     void refuseFrame(int announcedBytes);
+
+    /** Closes the connection, as there is no memory for the bytes that it has sent. */
+    void onNoMemory();
   }
 
   private final TransportLayer transport;
-  private final SocketLoop sockets;
+  private final MemoryClaim claim;
   private final Receiver receiver;
   private FrameLimits limits;
   private FrameReader reader;
@@ -42,28 +47,36 @@ final class InboundFrames {
   /** Bytes read from the socket and not yet cut into frames. */
   private ByteBuffer uncut = NOTHING;
 
+  /** Where {@link #uncut} is counted. */
+  private RequestMemory uncutMemory;
+
   /** A whole frame that the receiver could not take yet. */
   private Optional<ByteBuffer> held = Optional.empty();
 
   /** True while {@link #cut} runs: a response that is sent meanwhile must not start it again. */
   private boolean cutting;
 
-  private boolean waitsForMemory;
+  /** Calls of {@link #checkPace} since the incomplete frame took its memory. */
+  private int checks;
+
+  private int checksWithoutBytes;
+  private int missingAtCheck;
   private boolean closed;
 
   InboundFrames(
       TransportLayer transport, SocketLoop sockets, Receiver receiver, FrameLimits limits) {
     this.transport = transport;
-    this.sockets = sockets;
+    this.claim = new MemoryClaim(sockets, this::resume);
     this.receiver = receiver;
     this.limits = limits;
-    this.reader = new FrameReader(limits);
+    this.uncutMemory = limits.memory();
+    this.reader = new FrameReader(limits, this::takeMemory);
   }
 
   /** Sets other limits for the frames that follow the one being delivered. */
   void limit(FrameLimits ofNextFrames) {
     limits = ofNextFrames;
-    reader = new FrameReader(ofNextFrames);
+    reader = new FrameReader(ofNextFrames, this::takeMemory);
   }
 
   /** Delivers the frames in {@code in}; keeps a copy of the bytes that cannot be cut yet. */
@@ -81,14 +94,13 @@ final class InboundFrames {
     }
     switch (reader.next(in)) {
       case NEED_MORE -> {
-        uncut = NOTHING;
+        dropUncut();
         if (transport.isMute()) {
           transport.addInterestOps(SelectionKey.OP_READ);
         }
         return false;
       }
       case NO_ROOM -> {
-        waitForMemory();
         pause(in);
         return false;
       }
@@ -99,17 +111,39 @@ final class InboundFrames {
   }
 
   private boolean isPaused(ByteBuffer next) {
-    return waitsForMemory
+    return claim.isWaiting()
         || held.isPresent()
         || receiver.isFull()
         || (!reader.midFrame() && receiver.isPausedBefore(next.remaining()));
   }
 
   private void pause(ByteBuffer in) {
-    if (!Identity.same(in, uncut)) {
-      uncut = ByteBuffer.allocate(in.remaining()).put(in).flip();
-    }
     transport.removeInterestOps(SelectionKey.OP_READ);
+    if (!in.hasRemaining()) {
+      dropUncut();
+    } else if (!Identity.same(in, uncut)) {
+      dropUncut();
+      uncut = ByteBuffer.allocate(in.remaining()).put(in).flip();
+      uncutMemory = limits.memory();
+      if (!uncutMemory.addReadAhead(uncut.capacity()) && uncut.capacity() > SCARCE_READ_BYTES) {
+        receiver.onNoMemory();
+      }
+    }
+  }
+
+  private void dropUncut() {
+    if (uncut.capacity() > 0) {
+      var _ = uncutMemory.addReadAhead(-uncut.capacity());
+      uncut = NOTHING;
+    }
+  }
+
+  /** The number of bytes to read next; few beyond a frame's memory while memory is scarce. */
+  int readableBytes() {
+    if (!limits.memory().isScarce()) {
+      return Integer.MAX_VALUE;
+    }
+    return reader.holdsMemory() ? reader.missingBytes() + SCARCE_READ_BYTES : SCARCE_READ_BYTES;
   }
 
   /**
@@ -125,19 +159,35 @@ final class InboundFrames {
     }
   }
 
-  private void waitForMemory() {
-    waitsForMemory = true;
-    limits
-        .memory()
-        .whenRoom(
-            reader.wantedBytes(),
-            () ->
-                sockets
-                    .loop()
-                    .execute(() -> {
-                      waitsForMemory = false;
-                      resume();
-                    }));
+  private boolean takeMemory(int bytes) {
+    checks = 0;
+    checksWithoutBytes = 0;
+    missingAtCheck = bytes;
+    return claim.take(limits.memory(), RequestMemory.Kind.ofFrame(bytes), bytes);
+  }
+
+  /** Called once a second. Returns false if a frame has waited for memory in vain. */
+  boolean checkWait() {
+    return claim.checkProgress();
+  }
+
+  /**
+   * Called once a second. Returns false if other requests wait for memory while a frame that holds
+   * some has stalled, or arrives too slowly. Calls are counted instead of time, so that a pause of
+   * this process is not held against the client.
+   */
+  boolean checkPace() {
+    if (!reader.holdsMemory() && !claim.isGranted()) {
+      return true;
+    }
+    int missing = reader.missingBytes();
+    checks++;
+    checksWithoutBytes = missing == missingAtCheck ? checksWithoutBytes + 1 : 0;
+    missingAtCheck = missing;
+    long length = reader.announcedBytes();
+    long dueBytes = length * (checks - NetSettings.GRACE_SECONDS) / NetSettings.ARRIVAL_SECONDS;
+    boolean slow = checksWithoutBytes >= NetSettings.GRACE_SECONDS || length - missing < dueBytes;
+    return !slow || !limits.memory().hasWaiters();
   }
 
   /** Keeps a frame that was just delivered, and delivers no other, until {@link #release}. */
@@ -183,7 +233,7 @@ final class InboundFrames {
   }
 
   boolean waitsForMemory() {
-    return waitsForMemory;
+    return claim.isWaiting();
   }
 
   /** The length that the frame under way has announced; -1 before that. */
@@ -194,7 +244,9 @@ final class InboundFrames {
   /** Delivers nothing more, and gives back the memory of frames that were not delivered. */
   void close() {
     closed = true;
+    claim.close();
     reader.close();
+    dropUncut();
     held.ifPresent(this::free);
     held = Optional.empty();
   }

@@ -129,7 +129,7 @@ public final class Listener implements SocketLoop.Channel {
 
   private void assign(SocketChannel socket) throws IOException {
     if (!inboundConnections.tryAdd()) {
-      log.warn("refusing a connection: {} are open", inboundConnections.maxConnections());
+      inboundConnections.onTooManyConnections();
       socket.close();
       return;
     }

@@ -1,13 +1,11 @@
 package io.dure.net;
 
-import io.dure.base.Check;
-
 /**
  * Limits of the network layer.
  *
  * @param maxFrameBytes size of the largest request ({@code socket.request.max.bytes})
  * @param requestBytes total size of the requests of all clients that are being read or processed
- *     ({@code queued.max.bytes})
+ *     ({@code queued.max.request.bytes}); a single request may be larger
  * @param idleMs client connections without traffic are closed after this time ({@code
  *     connections.max.idle.ms})
  * @param maxConnections limit of client connections; further ones are closed at once ({@code
@@ -46,11 +44,8 @@ public record NetSettings(
   /** A connection on a listener with logins is closed if its login does not go on for this time. */
   static final long LOGIN_MS = 10_000;
 
-  /** Memory for the requests of all connections before their login. */
+  /** Memory for the requests of all connections before their login; less on a small heap. */
   static final long LOGIN_BYTES = 16L << 20;
-
-  /** Memory for a request before the login grows from this size. */
-  static final int LOGIN_FIRST_BYTES = 4 << 10;
 
   /**
    * A connection is closed when a request has begun to arrive and no byte has followed for this
@@ -58,18 +53,23 @@ public record NetSettings(
    */
   static final long STALLED_MS = 30_000;
 
+  /** A request that waits for memory is given up when its queue has not moved for this time. */
+  static final int NO_ROOM_SECONDS = 30;
+
+  /** While requests wait for memory, a request that holds some may pause for this time. */
+  static final int GRACE_SECONDS = 2;
+
   /**
-   * A connection is closed when its request has waited for memory ({@link #requestBytes}) for this
-   * time.
+   * While requests wait for memory, a request that holds some must arrive at a pace that completes
+   * it in this time, which is the default {@code request.timeout.ms} of clients.
    */
-  static final long NO_ROOM_MS = 10_000;
+  static final int ARRIVAL_SECONDS = 30;
+
+  /** Decoded requests up to this size are not counted in {@link #requestBytes}. */
+  static final int UNCOUNTED_DECODED_BYTES = 64 << 10;
 
   /** Size of the largest frame between brokers; above the largest batch that a log may hold. */
   static final int PEER_FRAME_BYTES = 110 << 20;
-
-  public NetSettings {
-    Check.that(requestBytes >= maxFrameBytes, "a request of the largest size must have room");
-  }
 
   public static NetSettings defaults() {
     return new NetSettings(100 << 20, 256L << 20, 600_000, 10_000, 32L << 20);

@@ -3,6 +3,7 @@ package io.dure.net;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.peer.MalformedFrame;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
@@ -54,6 +55,7 @@ public final class PeerLinks implements Outbox {
       List<SocketLoop> loops,
       Clock clock,
       NetSettings settings,
+      MemoryAccounts memory,
       BrokerSecurity security,
       PeerHello self,
       PeerEvents events) {
@@ -61,7 +63,8 @@ public final class PeerLinks implements Outbox {
     this.clock = clock;
     this.events = events;
     this.self = self;
-    this.inboundConnections = new InboundConnections(settings, clock, security, new Streams());
+    this.inboundConnections =
+        new InboundConnections(settings, memory, clock, security, new Streams());
   }
 
   InboundConnections inbound() {

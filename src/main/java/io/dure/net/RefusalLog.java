@@ -46,6 +46,25 @@ final class RefusalLog {
     }
   }
 
+  /** Logs why a connection is closed for lack of memory, with the same bounds for each kind. */
+  void overloaded(InetAddress client, Overload kind, String detail) {
+    if (isDue(List.of(client, kind), clock.nowMs())) {
+      log.warn(
+          "closing a connection of {}: {}. {} (docs/sizing.md)",
+          client.getHostAddress(),
+          detail,
+          kind.advice());
+    }
+  }
+
+  /** Logs that the limit of connections is reached, once in a while for all addresses together. */
+  void tooManyConnections(int limit) {
+    if (isDue(limit, clock.nowMs())) {
+      log.warn(
+          "rejecting new connections: {} are open; raise max.connections to accept more", limit);
+    }
+  }
+
   private synchronized boolean isDue(Object who, long nowMs) {
     toldMs.values().removeIf(told -> nowMs - told >= EVERY_MS);
     return toldMs.size() < ADDRESSES && toldMs.putIfAbsent(who, nowMs) == null;

@@ -102,15 +102,25 @@ final class RequestPipeline {
    * answered early then, unless the request behind it is a fetch that may wait, too.
    */
   void onRequestWaits(ByteBuffer frame) {
-    if (!RequestFrame.mayWait(frame)) {
+    if (!RequestFrame.mayWait(frame, inbound.sizes().decodedBytes())) {
       connectionEvents.awaited(inbound.nowMs());
     }
+  }
+
+  /** The memory that a request must take besides its frame before it is started. */
+  static long decodedBytes(RequestFrame.Decoded request) {
+    return request.heapBytes() > NetSettings.UNCOUNTED_DECODED_BYTES ? request.heapBytes() : 0;
   }
 
   /** Hands a request to its handler. */
   void start(RequestFrame.Decoded request, ByteBuffer frame, RequestSink sink) {
     ResponseSlot slot =
-        add(request.api(), request.version(), request.correlationId(), frame.capacity());
+        add(
+            request.api(),
+            request.version(),
+            request.correlationId(),
+            frame.capacity(),
+            decodedBytes(request));
     if (request.body() instanceof ApiVersionsRequestData apiVersions) {
       software = ClientSoftware.of(apiVersions).orElse(software);
     }
@@ -132,12 +142,15 @@ final class RequestPipeline {
 
   /** Answers an ApiVersions request of an unknown version, in version 0, as Kafka does. */
   void start(RequestFrame.FutureApiVersions request, ByteBuffer frame) {
-    add(ApiKeys.API_VERSIONS, (short) 0, request.correlationId(), frame.capacity())
+    add(ApiKeys.API_VERSIONS, (short) 0, request.correlationId(), frame.capacity(), 0)
         .answer(ApiVersionsResponseBuilder.unsupportedVersion());
   }
 
-  private ResponseSlot add(ApiKeys api, short version, int correlationId, int frameBytes) {
-    var slot = new ResponseSlot(this, api, version, correlationId, frameBytes, inbound.nowNs());
+  private ResponseSlot add(
+      ApiKeys api, short version, int correlationId, int frameBytes, long decodedBytes) {
+    var slot =
+        new ResponseSlot(
+            this, api, version, correlationId, frameBytes, decodedBytes, inbound.nowNs());
     inFlight.add(slot);
     inFlightBytes += frameBytes;
     return slot;
@@ -145,7 +158,7 @@ final class RequestPipeline {
 
   /** A handler has completed its request: queues the responses that are next in order. */
   void onDone(ResponseSlot slot) {
-    inbound.memory().give(slot.frameBytes());
+    release(slot);
     if (closed) {
       return;
     }
@@ -164,6 +177,32 @@ final class RequestPipeline {
       connectionEvents.onAnswered();
     }
     afterResponses.run();
+  }
+
+  private void release(ResponseSlot slot) {
+    if (slot.decodedBytes() > 0) {
+      inbound.memory().give(RequestMemory.Kind.DECODED, slot.decodedBytes());
+    }
+    int frameBytes = slot.frameBytes();
+    if (RequestMemory.Kind.ofFrame(frameBytes) == RequestMemory.Kind.LARGE) {
+      // The handler's stack still refers to the frame, and the heap may not hold two of this size.
+      sockets.loop().execute(() -> inbound.memory().give(frameBytes));
+    } else {
+      inbound.memory().give(frameBytes);
+    }
+  }
+
+  /** The limit of one response on the heap. Callable from any thread. */
+  long maxResponseBytes() {
+    return inbound.sizes().responseBytes();
+  }
+
+  /** Reports a response above {@link #maxResponseBytes}. Callable from any thread. */
+  void onResponseTooLarge(ApiKeys api) {
+    inbound.onOverload(
+        remote.getAddress(),
+        Overload.RESPONSE_TOO_LARGE,
+        "the response to its %s request exceeds %d bytes".formatted(api.name, maxResponseBytes()));
   }
 
   /** Drops the responses that are still to come, and tells handlers that the client is gone. */

@@ -34,6 +34,7 @@ final class ResponseSlot implements Responder {
   private final short version;
   private final int correlationId;
   private final int frameBytes;
+  private final long decodedBytes;
   private final long takenNs;
   private Outcome outcome = PENDING;
 
@@ -43,17 +44,24 @@ final class ResponseSlot implements Responder {
       short version,
       int correlationId,
       int frameBytes,
+      long decodedBytes,
       long takenNs) {
     this.pipeline = pipeline;
     this.api = api;
     this.version = version;
     this.correlationId = correlationId;
     this.frameBytes = frameBytes;
+    this.decodedBytes = decodedBytes;
     this.takenNs = takenNs;
   }
 
   int frameBytes() {
     return frameBytes;
+  }
+
+  /** The memory that was taken for the decoded request. */
+  long decodedBytes() {
+    return decodedBytes;
   }
 
   ApiKeys api() {
@@ -76,7 +84,13 @@ final class ResponseSlot implements Responder {
   @Override
   public void answer(ApiMessage response) {
     try {
-      done(new Outcome.Frame(ResponseFrame.encode(api, version, correlationId, response)));
+      done(
+          new Outcome.Frame(
+              ResponseFrame.encode(
+                  api, version, correlationId, response, pipeline.maxResponseBytes())));
+    } catch (ResponseFrame.TooLarge e) {
+      pipeline.onResponseTooLarge(api);
+      done(new Outcome.HangUp(""));
     } catch (RuntimeException e) {
       log.error("an answer to {} version {} cannot be written", api.name, version, e);
       done(new Outcome.HangUp("an answer that cannot be written in version " + version));

@@ -28,6 +28,7 @@ final class SendQueue {
   private final SocketLoop.Channel channel;
   private final ArrayDeque<ResponseFrame> frames = new ArrayDeque<>();
   private long heapBytes;
+  private long retainedBytes;
 
   /** The event loop is going to call the channel's {@code flush}. */
   private boolean flushRequested;
@@ -53,6 +54,7 @@ final class SendQueue {
     if (closeReason.isEmpty()) {
       frames.add(frame);
       heapBytes += heapBytes(frame);
+      retainedBytes += retainedBytes(frame);
       requestFlush();
     }
   }
@@ -86,6 +88,7 @@ final class SendQueue {
   void clear() {
     frames.clear();
     heapBytes = 0;
+    retainedBytes = 0;
     flushRequested = false;
     transportHolds = false;
     awaitsWritable = false;
@@ -99,6 +102,11 @@ final class SendQueue {
   /** Bytes on the heap not yet written. */
   long heapBytes() {
     return heapBytes;
+  }
+
+  /** Bytes on the heap that the frames keep alive, including their parts that are written. */
+  long retainedBytes() {
+    return retainedBytes;
   }
 
   /**
@@ -127,14 +135,15 @@ final class SendQueue {
     long total = 0;
     while (!frames.isEmpty()) {
       boolean mayGoOn;
-      if (frames.peek() instanceof ResponseFrame.Mixed(var send) && send.size() <= COPIED_BYTES) {
+      if (frames.peek() instanceof ResponseFrame.Mixed(var send, var _)
+          && send.size() <= COPIED_BYTES) {
         total += writeCopy(send, socket, through);
         mayGoOn = !through.hasRemaining();
-      } else if (frames.peek() instanceof ResponseFrame.Mixed(var send)) {
+      } else if (frames.peek() instanceof ResponseFrame.Mixed(var send, var _)) {
         total += send.writeTo(socket);
         mayGoOn = send.completed();
         if (mayGoOn) {
-          frames.remove();
+          removeFirst();
         }
       } else {
         int filled = fill(through);
@@ -157,12 +166,13 @@ final class SendQueue {
     while (!send.completed()) {
       send.writeTo(collected);
     }
-    frames.remove();
+    removeFirst();
     int written = socket.write(through.flip());
     if (through.hasRemaining()) {
       ByteBuffer rest = ByteBuffer.allocate(through.remaining()).put(through.duplicate());
       frames.addFirst(new ResponseFrame.Bytes(rest.flip()));
       heapBytes += rest.remaining();
+      retainedBytes += rest.capacity();
     }
     return written;
   }
@@ -186,11 +196,22 @@ final class SendQueue {
     int left = written;
     while (frames.peek() instanceof ResponseFrame.Bytes(var bytes) && left >= bytes.remaining()) {
       left -= bytes.remaining();
-      frames.remove();
+      removeFirst();
     }
     if (left > 0 && frames.peek() instanceof ResponseFrame.Bytes(var bytes)) {
       bytes.position(bytes.position() + left);
     }
+  }
+
+  private void removeFirst() {
+    retainedBytes -= retainedBytes(frames.remove());
+  }
+
+  private static long retainedBytes(ResponseFrame frame) {
+    return switch (frame) {
+      case ResponseFrame.Bytes(var bytes) -> bytes.capacity();
+      case ResponseFrame.Mixed mixed -> mixed.heapBytes();
+    };
   }
 
   private static long heapBytes(ResponseFrame frame) {

@@ -191,11 +191,6 @@ final class Config {
   }
 
   private void checkTogether() throws ConfigException {
-    if (get(Settings.QUEUED_REQUEST_BYTES) < get(Settings.REQUEST_MAX_BYTES)) {
-      throw new ConfigException(
-          "queued.max.request.bytes=%d is refused: it must be at least socket.request.max.bytes (%d)"
-              .formatted(get(Settings.QUEUED_REQUEST_BYTES), get(Settings.REQUEST_MAX_BYTES)));
-    }
     checkOrder(GroupServerSettings.GROUP_MIN_SESSION_MS, GroupServerSettings.GROUP_MAX_SESSION_MS);
     checkOrder(
         GroupServerSettings.CONSUMER_MIN_SESSION_MS, GroupServerSettings.CONSUMER_SESSION_MS);

@@ -1,7 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
-import io.dure.base.MemoryBudget;
+import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
@@ -106,7 +106,7 @@ final class Server {
   Server(Config config, Consumer<String> announce) throws ConfigException, InterruptedException {
     this.config = config;
     this.announce = announce;
-    memory = new MemoryAccounts(MemoryBudget.ofHeap(Runtime.getRuntime().maxMemory()));
+    memory = new MemoryAccounts(HeapBudget.of(config, Runtime.getRuntime().maxMemory()));
     initialResources = new InitialResources(config);
     disk = FileDisk.open(Path.of(config.get(Settings.LOG_DIRS)));
     DivergedMarker.rejectIfPresent(disk, disk.root().toString());
@@ -122,6 +122,7 @@ final class Server {
             threads.sockets(),
             clock,
             netSettings(),
+            memory,
             listeners.brokers(),
             identity.hello(),
             peerEvents);
@@ -149,7 +150,7 @@ final class Server {
   private NetSettings netSettings() {
     return new NetSettings(
         config.get(Settings.REQUEST_MAX_BYTES),
-        config.get(Settings.QUEUED_REQUEST_BYTES),
+        memory.limit(MemoryShare.REQUESTS),
         config.get(Settings.CONNECTIONS_MAX_IDLE_MS),
         connectionLimit.limitFor(config.get(Settings.MAX_CONNECTIONS)),
         config.get(Settings.PEER_QUEUE_BYTES));

@@ -187,10 +187,11 @@ final class Settings {
           "bytes",
           1L << 20,
           1L << 40,
-          256L << 20,
-          256L << 20,
-          "Requests of all clients being read or answered, together; more wait in their sockets."
-              + " -1: as by default.");
+          -1,
+          -1,
+          "Memory for the requests of all clients that are being read or processed; further"
+              + " requests wait in their sockets, and a larger one is served alone. -1: 15 % of the"
+              + " heap.");
   static final Setting<Integer> TELEMETRY_MAX_BYTES =
       number(
           "telemetry.max.bytes",

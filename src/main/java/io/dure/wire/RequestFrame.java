@@ -13,8 +13,18 @@ import org.apache.kafka.common.requests.RequestHeader;
 
 /** The result of decoding one request frame, without its length. */
 public sealed interface RequestFrame {
-  /** A request of a served API and version. The buffers of the body are slices of the frame. */
-  record Decoded(ApiKeys api, short version, int correlationId, String clientId, ApiMessage body)
+  /**
+   * A request of a served API and version. The buffers of the body are slices of the frame.
+   *
+   * @param heapBytes an estimate of what the request and its response need besides the frame
+   */
+  record Decoded(
+      ApiKeys api,
+      short version,
+      int correlationId,
+      String clientId,
+      ApiMessage body,
+      long heapBytes)
       implements RequestFrame {}
 
   /** ApiVersions in an unknown version: the only request of an unknown version that is answered. */
@@ -38,8 +48,20 @@ public sealed interface RequestFrame {
   /** A malformed request or one that is not served; the reason is for the log. */
   record Refused(String reason) implements RequestFrame {}
 
-  /** Reads the frame from position to limit. */
+  /** A request that would need more heap than allowed once it is decoded. */
+  record TooLarge(ApiKeys api) implements RequestFrame {}
+
+  /** Reads a frame of a trusted sender from position to limit. */
   static RequestFrame decode(ByteBuffer frame, Set<ApiKeys> served) {
+    return decode(frame, served, Long.MAX_VALUE);
+  }
+
+  /**
+   * Reads the frame from position to limit.
+   *
+   * @param maxHeapBytes the limit for {@link Decoded#heapBytes}
+   */
+  static RequestFrame decode(ByteBuffer frame, Set<ApiKeys> served, long maxHeapBytes) {
     if (frame.remaining() < 8) {
       return new Refused("truncated request: " + frame.remaining() + " bytes");
     }
@@ -60,18 +82,21 @@ public sealed interface RequestFrame {
       return new Refused("unsupported version " + version + " of " + api.name);
     }
     return known
-        ? decode(frame, api, version)
+        ? decode(frame, api, version, maxHeapBytes)
         : new FutureApiVersions(frame.getInt(frame.position() + 4));
   }
 
-  private static RequestFrame decode(ByteBuffer frame, ApiKeys api, short version) {
+  private static RequestFrame decode(
+      ByteBuffer frame, ApiKeys api, short version, long maxHeapBytes) {
     try {
-      var in = new ByteBufferAccessor(frame);
+      var in = new MeteredReader(frame, api, maxHeapBytes);
       var header = new RequestHeaderData(in, api.requestHeaderVersion(version));
       ApiMessage body = api.messageType.newRequest();
       body.read(in, version);
       String clientId = header.clientId() == null ? "" : header.clientId();
-      return new Decoded(api, version, header.correlationId(), clientId, body);
+      return new Decoded(api, version, header.correlationId(), clientId, body, in.estimatedBytes());
+    } catch (MeteredReader.LimitExceeded e) {
+      return new TooLarge(api);
     } catch (RuntimeException e) {
       return new Refused("malformed " + api.name + " request: " + e);
     }
@@ -81,10 +106,10 @@ public sealed interface RequestFrame {
    * Whether the request is a fetch that may wait for records. False for a fetch that only ends its
    * session, as consumers send when they are closed.
    */
-  static boolean mayWait(ByteBuffer frame) {
+  static boolean mayWait(ByteBuffer frame, long maxHeapBytes) {
     return frame.remaining() >= Short.BYTES
         && frame.getShort(frame.position()) == ApiKeys.FETCH.id
-        && decode(frame.duplicate(), Set.of(ApiKeys.FETCH)) instanceof Decoded request
+        && decode(frame.duplicate(), Set.of(ApiKeys.FETCH), maxHeapBytes) instanceof Decoded request
         && request.body() instanceof FetchRequestData fetch
         && fetch.maxWaitMs() > 0
         && (fetch.sessionId() == FetchMetadata.INVALID_SESSION_ID

@@ -16,19 +16,42 @@ public sealed interface ResponseFrame {
   /** The whole response, from position to limit. */
   record Bytes(ByteBuffer bytes) implements ResponseFrame {}
 
-  /** A response with parts that are sent directly from files. */
-  record Mixed(Send send) implements ResponseFrame {}
+  /**
+   * A response with parts that are sent directly from files.
+   *
+   * @param heapBytes an estimate for the other parts, and for the objects that describe all parts
+   */
+  record Mixed(Send send, long heapBytes) implements ResponseFrame {}
+
+  /** A response would need more heap than allowed. */
+  final class TooLarge extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
 
   static ResponseFrame encode(ApiKeys api, short version, int correlationId, ApiMessage body) {
+    return encode(api, version, correlationId, body, Long.MAX_VALUE);
+  }
+
+  /**
+   * Encodes a response.
+   *
+   * @throws TooLarge if it has more than {@code maxHeapBytes} besides the parts in files
+   */
+  static ResponseFrame encode(
+      ApiKeys api, short version, int correlationId, ApiMessage body, long maxHeapBytes) {
     short headerVersion = api.responseHeaderVersion(version);
     var header = new ResponseHeaderData().setCorrelationId(correlationId);
     var cache = new ObjectSerializationCache();
     var size = new MessageSizeAccumulator();
     header.addSize(size, cache, headerVersion);
     body.addSize(size, cache, version);
+    if (size.totalSize() < 0 || size.sizeExcludingZeroCopy() > maxHeapBytes) {
+      throw new TooLarge();
+    }
     if (size.sizeExcludingZeroCopy() < size.totalSize()) {
       return new Mixed(
-          SendBuilder.buildResponseSend(new ResponseHeader(header, headerVersion), body, version));
+          SendBuilder.buildResponseSend(new ResponseHeader(header, headerVersion), body, version),
+          4L * size.sizeExcludingZeroCopy());
     }
     ByteBuffer bytes = ByteBuffer.allocate(4 + size.totalSize());
     bytes.putInt(size.totalSize());

@@ -68,7 +68,7 @@ class PausedConnectionTest {
           int taken = handlers.takenNs().size();
           return taken > 0
               && taken == before.getAndSet(taken)
-              && server.peers.inbound().memory().usedBytes() == 0;
+              && server.peers.inbound().memory().takenBytes() == 0;
         });
     assertThat(before.get()).isLessThan(30);
   }

@@ -1,9 +1,11 @@
 package io.dure.net;
 
 import io.dure.base.Endpoint;
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.net.tls.Tls;
 import io.dure.runtime.loop.EventLoop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.wire.JoinRequest;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
@@ -25,6 +28,7 @@ final class ToyServer implements AutoCloseable {
   private final List<EventLoop> loops = new ArrayList<>();
   final Listener listener;
   final PeerLinks peers;
+  final MemoryAccounts memory = new MemoryAccounts(MemoryBudget.ofHeap(256 << 20));
   final PeerHello hello;
   final Queue<String> events = new ConcurrentLinkedQueue<>();
   final Queue<PeerMessage> messages = new ConcurrentLinkedQueue<>();
@@ -86,7 +90,7 @@ final class ToyServer implements AutoCloseable {
             new Endpoint("127.0.0.1", port),
             List.of(),
             List.of());
-    peers = new PeerLinks(sockets, clock, settings, security, introduction, new Recorder());
+    peers = new PeerLinks(sockets, clock, settings, memory, security, introduction, new Recorder());
     listener = Listener.bind(new Endpoint("127.0.0.1", port), sockets, peers, security.listener());
     hello =
         new PeerHello(
@@ -107,6 +111,11 @@ final class ToyServer implements AutoCloseable {
 
   Endpoint endpoint() {
     return hello.endpoint();
+  }
+
+  /** Blocks all event loops until {@code end} completes. */
+  void pause(CompletableFuture<?> end) {
+    loops.forEach(loop -> loop.execute(end::join));
   }
 
   void open(RequestSink sink) {

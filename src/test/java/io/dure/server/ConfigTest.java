@@ -161,8 +161,6 @@ class ConfigTest {
         .hasMessageContaining("true or false");
     assertThatThrownBy(() -> config("--listen", "9092")).hasMessageContaining("HOST:PORT");
     assertThatThrownBy(() -> config("--listen", "h:70000")).hasMessageContaining("65535");
-    assertThatThrownBy(() -> config("-c", "queued.max.request.bytes=1048576"))
-        .hasMessageContaining("socket.request.max.bytes");
   }
 
   @Test

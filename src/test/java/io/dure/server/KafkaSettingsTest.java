@@ -73,7 +73,7 @@ class KafkaSettingsTest {
         Config.of(Map.of("connections.max.idle.ms", "-1", "queued.max.request.bytes", "-1"));
 
     assertThat(config.get(Settings.CONNECTIONS_MAX_IDLE_MS)).isEqualTo(Long.MAX_VALUE);
-    assertThat(config.get(Settings.QUEUED_REQUEST_BYTES)).isEqualTo(256L << 20);
+    assertThat(config.get(Settings.QUEUED_REQUEST_BYTES)).isEqualTo(-1);
   }
 
   @Test

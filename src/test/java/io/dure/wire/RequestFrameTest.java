@@ -42,9 +42,10 @@ class RequestFrameTest {
         ByteBuffer bytes = RequestFrame.encode(api.getKey(), version, 42, "me", body);
         RequestFrame frame = RequestFrame.decode(bytes, Apis.table().keySet());
 
+        long heapBytes = ((RequestFrame.Decoded) frame).heapBytes();
         assertThat(frame)
             .as("%s %d", api.getKey().name, v)
-            .isEqualTo(new RequestFrame.Decoded(api.getKey(), version, 42, "me", body));
+            .isEqualTo(new RequestFrame.Decoded(api.getKey(), version, 42, "me", body, heapBytes));
       }
     }
   }

@@ -95,6 +95,7 @@ public final class IncomingLogin {
       case RequestFrame.Hello _,
           RequestFrame.HelloOfOther _,
           RequestFrame.Join _,
+          RequestFrame.TooLarge _,
           RequestFrame.Refused _ ->
           new LoginStep.HangUp(
               "it does not log in, as this listener asks for; set security.protocol=%s and"

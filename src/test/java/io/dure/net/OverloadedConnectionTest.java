@@ -1,0 +1,160 @@
+package io.dure.net;
+
+import static io.dure.base.MemoryShare.GROUPS;
+import static io.dure.base.MemoryShare.REQUESTS;
+import static io.dure.base.MemoryShare.RESPONSES;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.dure.wire.RequestFrame;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Client connections of a broker with a heap of 256 MiB and 4 MiB for requests. */
+@Timeout(60)
+class OverloadedConnectionTest {
+  private static final int LARGE_BYTES = 5 << 20;
+
+  private ToyServer server;
+  private ToyHandlers handlers;
+
+  @BeforeEach
+  void start() throws IOException {
+    server = new ToyServer(1, 0, 2, new NetSettings(100 << 20, 4 << 20, 600_000, 100, 1 << 20));
+    handlers = new ToyHandlers(server.port());
+    server.open(handlers);
+  }
+
+  @AfterEach
+  void allMemoryIsReleased() {
+    try {
+      awaitUse(0);
+    } finally {
+      server.close();
+    }
+  }
+
+  private void awaitUse(long bytes) {
+    await()
+        .pollInterval(Duration.ofMillis(5))
+        .atMost(Duration.ofSeconds(10))
+        .until(() -> server.memory.used(REQUESTS) == bytes);
+  }
+
+  /** Sends the first bytes of a Metadata request that is padded to {@link #LARGE_BYTES}. */
+  private static void sendLarge(RawClient client, int sentBytes) throws IOException {
+    ByteBuffer frame = ByteBuffer.allocate(LARGE_BYTES);
+    frame.put(RequestFrame.encode(ApiKeys.METADATA, (short) 9, 7, "", new MetadataRequestData()));
+    client.out.writeInt(LARGE_BYTES);
+    client.out.write(frame.array(), 0, sentBytes);
+  }
+
+  private static FindCoordinatorRequestData keys(int count) {
+    return new FindCoordinatorRequestData().setCoordinatorKeys(Collections.nCopies(count, ""));
+  }
+
+  @Test
+  void stalledRequestIsClosedWhenAnotherWaitsForItsMemory() throws Exception {
+    try (var stalled = new RawClient(server.port());
+        var small = new RawClient(server.port());
+        var large = new RawClient(server.port())) {
+      sendLarge(stalled, 100_000);
+      awaitUse(LARGE_BYTES);
+      small.send(ApiKeys.METADATA, 9, 5, new MetadataRequestData());
+      assertThat(small.receive().getInt()).isEqualTo(5);
+      assertThat(server.memory.evictions(REQUESTS)).isZero();
+
+      sendLarge(large, LARGE_BYTES);
+
+      assertThat(large.receive().getInt()).isEqualTo(7);
+      assertThat(stalled.isHungUp()).isTrue();
+      assertThat(server.memory.evictions(REQUESTS)).isOne();
+    }
+  }
+
+  @Test
+  void requestThatStallsInItsFirstBytesTakesNoMemory() throws Exception {
+    try (var stalled = new RawClient(server.port());
+        var large = new RawClient(server.port())) {
+      sendLarge(stalled, 1_000);
+      sendLarge(large, LARGE_BYTES);
+      assertThat(large.receive().getInt()).isEqualTo(7);
+
+      stalled.out.write(new byte[LARGE_BYTES - 1_000]);
+
+      assertThat(stalled.receive().getInt()).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void requestThatDoesNotFitBesideTheStateIsRejected() throws Exception {
+    server.memory.add(GROUPS, 100 << 20);
+    try (var client = new RawClient(server.port())) {
+      client.out.writeInt(100 << 20);
+
+      assertThat(client.isHungUp()).isTrue();
+      assertThat(server.memory.rejections(REQUESTS)).isOne();
+    }
+  }
+
+  @Test
+  void requestWithTooManyFieldsIsRejected() throws Exception {
+    try (var client = new RawClient(server.port())) {
+      client.send(ApiKeys.FIND_COORDINATOR, 4, 1, keys(900_000));
+
+      assertThat(client.isHungUp()).isTrue();
+      assertThat(server.memory.rejections(REQUESTS)).isOne();
+    }
+  }
+
+  @Test
+  void requestsWithManyFieldsAreServedInTurn() throws Exception {
+    try (var first = new RawClient(server.port());
+        var second = new RawClient(server.port())) {
+      first.send(ApiKeys.FIND_COORDINATOR, 4, 1, keys(30_000));
+      ToyHandlers.Waiting running = handlers.waiting.poll(10, TimeUnit.SECONDS);
+      second.send(ApiKeys.FIND_COORDINATOR, 4, 2, keys(30_000));
+      await().atMost(Duration.ofSeconds(10)).until(server.peers.inbound().memory()::hasWaiters);
+      assertThat(handlers.waiting).isEmpty();
+
+      running.responder().answer(new FindCoordinatorResponseData());
+      handlers
+          .waiting
+          .poll(10, TimeUnit.SECONDS)
+          .responder()
+          .answer(new FindCoordinatorResponseData());
+
+      assertThat(first.receive().getInt()).isEqualTo(1);
+      assertThat(second.receive().getInt()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void responseAboveAnEighthOfTheHeapClosesTheConnection() throws Exception {
+    try (var client = new RawClient(server.port())) {
+      client.send(ApiKeys.FIND_COORDINATOR, 4, 1, keys(1));
+      var entry = new FindCoordinatorResponseData.Coordinator().setKey("k".repeat(30_000));
+
+      handlers
+          .waiting
+          .poll(10, TimeUnit.SECONDS)
+          .responder()
+          .answer(
+              new FindCoordinatorResponseData().setCoordinators(Collections.nCopies(1_200, entry)));
+
+      assertThat(client.isHungUp()).isTrue();
+      assertThat(server.memory.rejections(RESPONSES)).isOne();
+    }
+  }
+}
