@@ -3,6 +3,7 @@ package io.dure.net;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.net.tls.Tls;
+import io.dure.net.tls.TlsBuffers;
 import io.dure.net.tls.TlsTransport;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
@@ -66,7 +67,7 @@ final class IncomingHandshake implements SocketLoop.Channel {
   }
 
   private void recognize(SelectionKey key) throws IOException {
-    ByteBuffer first = sockets.readBuffer();
+    ByteBuffer first = sockets.readBuffer().limit(TlsBuffers.BYTES);
     int n = accepted.socket().read(first);
     if (n < 0) {
       close("");

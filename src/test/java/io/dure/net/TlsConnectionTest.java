@@ -24,6 +24,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -120,6 +122,22 @@ class TlsConnectionTest {
         var client = new RawClient(server.port())) {
       client.out.write(new byte[] {0x16, 3, 1, 0});
       assertThat(client.isHungUp()).isTrue();
+    }
+  }
+
+  @Test
+  void firstReadAboveTheTlsBufferIsAnsweredWithAnAlert() throws Exception {
+    var sent = new CompletableFuture<Boolean>();
+    try (var server = server(1, Optional.of(tls("required", false)))) {
+      server.pause(sent.completeOnTimeout(false, 5, TimeUnit.SECONDS));
+      try (var client = new RawClient(server.port())) {
+        // A handshake record with a message of an unknown type, and filler behind it.
+        byte[] start = {0x16, 3, 3, 0, 4, 99, 0, 0, 0};
+        client.out.write(Arrays.copyOf(start, 100_000));
+        sent.complete(true);
+
+        assertThat(client.in.read()).as("the type of an alert record").isEqualTo(0x15);
+      }
     }
   }
 

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  */
 public final class TlsBuffers {
   /** Several TLS records, of which one takes at most 17 KiB. */
-  private static final int BYTES = 64 << 10;
+  public static final int BYTES = 64 << 10;
 
   private final ByteBuffer received = ByteBuffer.allocateDirect(BYTES);
   private final ByteBuffer toSend = ByteBuffer.allocateDirect(BYTES);

@@ -33,6 +33,10 @@ public final class DiskSpaceGuard {
 
   private final Disk disk;
   private final long reserve;
+
+  /** False for a file system that reports no size, such as ramfs. It never counts as full. */
+  private final boolean sized;
+
   private final AtomicLong freeBytes = new AtomicLong();
   private volatile long refreshBelow;
   private volatile boolean low;
@@ -45,7 +49,9 @@ public final class DiskSpaceGuard {
    */
   public DiskSpaceGuard(Disk disk, long wanted) {
     this.disk = disk;
-    this.reserve = DiskReserve.of(wanted, disk.totalBytes());
+    long totalBytes = disk.totalBytes();
+    this.sized = totalBytes > 0;
+    this.reserve = DiskReserve.of(wanted, totalBytes);
     refreshFreeSpace();
   }
 
@@ -54,7 +60,7 @@ public final class DiskSpaceGuard {
    */
   public void refreshFreeSpace() {
     countFiles();
-    long now = disk.usableBytes();
+    long now = sized ? disk.usableBytes() : Long.MAX_VALUE;
     freeBytes.set(now);
     // Without a reserve nothing depends on the exact value between two calls.
     refreshBelow = reserve == 0 ? Long.MIN_VALUE : now - reserve / LOOKS;

@@ -33,6 +33,15 @@ class DiskSpaceGuardTest {
   }
 
   @Test
+  void fileSystemWithoutASizeIsNeverFull() {
+    DiskSpaceGuard guard = withLeft(0);
+    guard.wrote(1 << 20);
+
+    assertThat(guard.acceptsRecords(1 << 20)).isTrue();
+    assertThat(guard.acceptsReplication(1 << 20)).isTrue();
+  }
+
+  @Test
   void theyGoOnWithAQuarterMoreThanWhereTheyEnded() {
     DiskSpaceGuard room = withLeft(400);
 
