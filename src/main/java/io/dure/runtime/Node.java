@@ -121,7 +121,8 @@ public final class Node {
               states,
               durabilityContext(loop),
               folders,
-              new ByteBudget(LoopContext.TAIL_BYTES),
+              new ByteBudget(
+                  LoopContext.tailLimit(environment.memory().budget(), environment.loops().size())),
               replicationThrottle,
               diskSpace,
               environment.memory(),

@@ -45,6 +45,11 @@ public final class Compaction {
    */
   public static final int MOST_KEYS = 700_000;
 
+  /** The number of keys whose table takes at most about 5 % of the heap. */
+  public static int maxKeys(long heapBytes) {
+    return Math.clamp(heapBytes / 1_400, 1, MOST_KEYS);
+  }
+
   /** A segment to be read, as it was when the compaction began. */
   public record Source(Segment segment, DiskFile file, long end, int sizeBytes) {
     public long base() {

@@ -24,6 +24,8 @@ public final class GroupCommitLog {
    */
   private static final int FRAME_SLACK_BYTES = 512;
 
+  private static final int LARGE_REQUEST_BYTES = 4 << 20;
+
   private final LoopContext context;
   private final String folder;
   private final PartitionLog log;
@@ -67,8 +69,11 @@ public final class GroupCommitLog {
    */
   public AppendInfo appendAsLeader(ByteBuffer batches, int epoch, boolean copied) {
     long wallMs = context.clock().plausibleWallMs();
-    AppendInfo info = log.appendAsLeader(copied ? alone(batches) : batches, epoch, wallMs);
-    if (copied) {
+    // The newest batch of a partition is kept even beyond the budget, so the copies would double
+    // a large request. Followers get these batches from the file instead.
+    boolean kept = copied && !(context.tailBytes().isOver() && isInLargeRequest(batches));
+    AppendInfo info = log.appendAsLeader(kept ? alone(batches) : batches, epoch, wallMs);
+    if (kept) {
       if (tail.isEmpty()) {
         tail = Optional.of(new RecentRecords(context.tailBytes()));
       }
@@ -79,6 +84,11 @@ public final class GroupCommitLog {
     context.diskSpace().wrote(info.records().sizeBytes());
     appended(info.records());
     return info;
+  }
+
+  @SuppressWarnings("ByteBufferBackingArray") // only its length counts
+  private static boolean isInLargeRequest(ByteBuffer batches) {
+    return batches.hasArray() && batches.array().length > LARGE_REQUEST_BYTES;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.dure.runtime.host;
 
 import io.dure.base.Clock;
 import io.dure.base.Disk;
+import io.dure.base.MemoryBudget;
 import io.dure.runtime.durability.DurabilityContext;
 import io.dure.runtime.durability.Journal;
 import io.dure.runtime.durability.LogOpener;
@@ -36,7 +37,12 @@ public record LoopContext(
     MemoryAccounts memory,
     FatalHandler fatal) {
   /** Bound of the newest records that all partitions of a loop keep in memory for followers. */
-  public static final long TAIL_BYTES = 48L << 20;
+  private static final long TAIL_BYTES = 48L << 20;
+
+  /** The bound of {@link #tailBytes} for each loop: a sixteenth of the heap for all of them. */
+  public static long tailLimit(MemoryBudget budget, int loops) {
+    return Math.min(TAIL_BYTES, budget.heapBytes() / 16 / loops);
+  }
 
   public Journal journal() {
     return durability.journal();

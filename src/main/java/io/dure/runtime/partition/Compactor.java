@@ -159,11 +159,8 @@ final class Compactor {
   private void begin(ReplicaHost host, long cleanedByOthers) {
     long committed = host.partition().highWatermark();
     long wallMs = context.clock().plausibleWallMs();
-    reading(
-            host,
-            () ->
-                host.log()
-                    .beginCompaction(committed, wallMs, Compaction.MOST_KEYS, cleanedByOthers))
+    int maxKeys = Compaction.maxKeys(context.memory().budget().heapBytes());
+    reading(host, () -> host.log().beginCompaction(committed, wallMs, maxKeys, cleanedByOthers))
         .flatMap(begun -> begun)
         .ifPresent(compaction -> {
           var now = new Running(host, compaction);

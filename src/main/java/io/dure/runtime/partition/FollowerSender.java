@@ -22,7 +22,7 @@ import java.util.Optional;
 final class FollowerSender {
   /**
    * Bound of the records of all partitions that wait to be sent to one follower. It is below the
-   * bound of the connection.
+   * bound of the connection, and lower on a small heap.
    */
   private static final long BOUND_BYTES = 24L << 20;
 
@@ -71,7 +71,7 @@ final class FollowerSender {
    * @param upTo the end (exclusive) of the log as the core knows it
    */
   long records(ReplicaEffect.SendRecords wanted, long upTo, PartitionImage image) {
-    if (wanted.from() < startOffset() || !context.sender().hasRoom(wanted.to(), BOUND_BYTES)) {
+    if (wanted.from() < startOffset() || !context.sender().hasRoom(wanted.to(), boundBytes())) {
       return wanted.from();
     }
     if (!preparedCopies.maySend(wanted)) {
@@ -121,12 +121,16 @@ final class FollowerSender {
    * the replica core sends it again.
    */
   void restart(NodeId to, ReplicaMessage.ResetLog resetLog) {
-    if (resetLog.start() == startOffset() && context.sender().hasRoom(to, BOUND_BYTES)) {
+    if (resetLog.start() == startOffset() && context.sender().hasRoom(to, boundBytes())) {
       message(
           to,
           new ReplicaMessage.ResetLog(
               resetLog.epoch(), resetLog.start(), groupCommitLog.log().producersAtStart()));
     }
+  }
+
+  private long boundBytes() {
+    return Math.clamp(context.memory().budget().heapBytes() / 32, CATCH_UP_BYTES, BOUND_BYTES);
   }
 
   private long startOffset() {
