@@ -124,7 +124,7 @@ public record ApiHandlers(
     // Records
     table
         .on(ApiKeys.PRODUCE, new ProduceHandler(cluster, partitions, settings, verifier))
-        .on(ApiKeys.FETCH, new FetchHandler(cluster, partitions, settings, rng))
+        .on(ApiKeys.FETCH, new FetchHandler(cluster, partitions, settings, broker.memory(), rng))
         .on(ApiKeys.LIST_OFFSETS, new ListOffsetsHandler(cluster, partitions))
         .on(ApiKeys.OFFSET_FOR_LEADER_EPOCH, new OffsetForLeaderEpochHandler(cluster, partitions))
         .on(

@@ -1,7 +1,9 @@
 package io.dure.broker;
 
+import static io.dure.base.MemoryShare.FETCH_SESSIONS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -12,6 +14,7 @@ import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.FakeReply;
 import io.dure.broker.request.Ids;
 import io.dure.log.segment.AbortedTxn;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +41,13 @@ class FetchHandlerTest {
   private BrokerSettings settings =
       new BrokerSettings(
           true, true, Map.of("message.max.bytes", "1000"), 100_000, false, 2, 50, 50);
-  private FetchHandler handler = new FetchHandler(cluster, partitions, settings, new FakeRng());
+
+  /** Room for sessions with four partitions in all. */
+  private final MemoryAccounts memory =
+      new MemoryAccounts(MemoryBudget.ofHeap(1 << 30).with(FETCH_SESSIONS, 1_400));
+
+  private FetchHandler handler =
+      new FetchHandler(cluster, partitions, settings, memory, new FakeRng());
   private TopicId topic = TopicId.ZERO;
 
   @BeforeEach
@@ -167,7 +176,7 @@ class FetchHandlerTest {
     assertThat(partition(ask(near, 12), 0).preferredReadReplica()).isEqualTo(-1);
 
     settings = new BrokerSettings(true, true, Map.of(), 100_000, true, 2, 50, 50);
-    handler = new FetchHandler(cluster, partitions, settings, new FakeRng());
+    handler = new FetchHandler(cluster, partitions, settings, memory, new FakeRng());
 
     PartitionData sent = partition(ask(near, 12), 0);
     assertThat(sent.preferredReadReplica()).isEqualTo(3);
@@ -434,6 +443,32 @@ class FetchHandlerTest {
     assertThat(ask(session(fetch(12, 0, 0), 0, 0), 12).sessionId()).isPositive();
     assertThat(ask(session(fetch(12), second, 1), 12).errorCode())
         .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
+  }
+
+  @Test
+  void fetchBeyondTheMemoryShareIsServedWithoutSessionUntilAnotherIsIdle() {
+    int first = ask(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
+
+    FetchResponseData second = ask(session(fetch(12, 0, 0, 2, 0), 0, 0), 12);
+    assertThat(second.sessionId()).isZero();
+    assertThat(second.responses().getFirst().partitions()).hasSize(2);
+    assertThat(memory.rejections(FETCH_SESSIONS)).isOne();
+
+    cluster.loop.pass(FetchSessions.EVICTABLE_AFTER_MS + 1);
+    assertThat(ask(session(fetch(12, 0, 0, 2, 0), 0, 0), 12).sessionId()).isPositive();
+    assertThat(memory.evictions(FETCH_SESSIONS)).isOne();
+    assertThat(ask(session(fetch(12), first, 1), 12).errorCode())
+        .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
+  }
+
+  @Test
+  void sessionThatOutgrowsTheMemoryShareIsClosed() {
+    int id = ask(session(fetch(12, 0, 0, 1, 0, 2, 0), 0, 0), 12).sessionId();
+    assertThat(memory.used(FETCH_SESSIONS)).isPositive();
+
+    assertThat(ask(session(fetch(12, 3, 0, 4, 0, 5, 0), id, 1), 12).errorCode())
+        .isEqualTo(WireError.FETCH_SESSION_ID_NOT_FOUND.code());
+    assertThat(memory.used(FETCH_SESSIONS)).isZero();
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.dure.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.TransactionVerifier;
@@ -17,6 +18,7 @@ import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.topic.TopicCreation;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +50,12 @@ class QuotaHandlersTest {
   private final FakeCluster cluster = new FakeCluster();
   private final FakePartitions partitions = new FakePartitions();
   private final FetchHandler fetches =
-      new FetchHandler(cluster, partitions, BrokerSettings.DEFAULT, new FakeRng());
+      new FetchHandler(
+          cluster,
+          partitions,
+          BrokerSettings.DEFAULT,
+          new MemoryAccounts(MemoryBudget.ofHeap(1 << 30)),
+          new FakeRng());
 
   private <Q extends ApiMessage, R extends ApiMessage> R ask(
       ApiKeys api, Handler<Q, R> handler, Q request, int version) {

@@ -11,6 +11,7 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicAccess;
 import io.dure.metadata.BrokerImage;
 import io.dure.runtime.loop.Loop;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.partition.Partitions;
 import io.dure.runtime.partition.Partitions.Isolation;
 import io.dure.security.AclOperation;
@@ -48,15 +49,22 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
   private final Cluster cluster;
   private final Partitions partitions;
   private final BrokerSettings settings;
+  private final MemoryAccounts memory;
   private final Rng rng;
 
   /** Fetch sessions per event loop; there are as many loops as the machine has cores. */
   private final Map<Loop, FetchSessions> sessions = new ConcurrentHashMap<>();
 
-  public FetchHandler(Cluster cluster, Partitions partitions, BrokerSettings settings, Rng rng) {
+  public FetchHandler(
+      Cluster cluster,
+      Partitions partitions,
+      BrokerSettings settings,
+      MemoryAccounts memory,
+      Rng rng) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.settings = settings;
+    this.memory = memory;
     this.rng = rng;
   }
 
@@ -65,7 +73,7 @@ public final class FetchHandler implements Handler<FetchRequestData, FetchRespon
       FetchRequestData request, RequestContext context, Reply<FetchResponseData> reply) {
     FetchSessions ofLoop =
         sessions.computeIfAbsent(
-            context.loop(), _ -> new FetchSessions(settings.fetchSessionsPerLoop(), rng));
+            context.loop(), _ -> new FetchSessions(settings.fetchSessionsPerLoop(), memory, rng));
     FetchPlan plan = ofLoop.plan(request, context.version(), cluster.nowMs());
     PendingFetch.Done done =
         (found, answer) -> reply.send(response(plan, ofLoop, context.allowance(), found, answer));

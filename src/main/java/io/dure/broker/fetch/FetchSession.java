@@ -18,11 +18,18 @@ import org.apache.kafka.common.requests.FetchResponse;
  * records moves to the end, so that none starves when the response is too small for all.
  */
 final class FetchSession {
+  /** The session with its empty table, and its entry in the cache. */
+  private static final int SESSION_BYTES = 256;
+
+  /** A partition with its key, its entry in the table, and a topic id or an empty name. */
+  private static final int PARTITION_BYTES = 200;
+
   private final int id;
   private final boolean byTopicId;
   private final LinkedHashMap<FetchItem.Key, Entry> entries = new LinkedHashMap<>();
   private int epoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
   private long lastUsedMs;
+  private long sizeBytes = SESSION_BYTES;
 
   /** A partition of the session, with the offsets that the client last received for it. */
   private static final class Entry {
@@ -73,11 +80,26 @@ final class FetchSession {
       Entry known = entries.get(item.key());
       if (known == null) {
         entries.put(item.key(), new Entry(item));
+        sizeBytes += sizeBytes(item.key());
       } else {
         known.item = item;
       }
     }
-    forgotten.forEach(entries::remove);
+    for (FetchItem.Key key : forgotten) {
+      if (entries.remove(key) != null) {
+        sizeBytes -= sizeBytes(key);
+      }
+    }
+  }
+
+  /** An estimate of the heap that the session takes. */
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  /** The name counts twice: the key and the latest item may come from different requests. */
+  private static long sizeBytes(FetchItem.Key key) {
+    return PARTITION_BYTES + 2L * key.topic().length();
   }
 
   List<FetchItem> items() {

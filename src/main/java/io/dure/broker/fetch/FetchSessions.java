@@ -1,9 +1,11 @@
 package io.dure.broker.fetch;
 
+import static io.dure.base.MemoryShare.FETCH_SESSIONS;
+
 import io.dure.base.Rng;
+import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -18,21 +20,24 @@ import org.apache.kafka.common.requests.FetchMetadata;
  * The fetch sessions of one event loop, confined to it. If a client reconnects to another loop, its
  * session is unknown there; it creates a new one, which costs one full request.
  *
- * <p>There are at most {@code max} sessions. When the cache is full, a new session replaces the
- * least recently used one if that was idle for more than two minutes; otherwise the new client is
- * served without a session.
+ * <p>There are at most {@code max} sessions, and those of all loops together stay within their
+ * share of the heap. When space is short, sessions that were idle for more than two minutes are
+ * evicted, the least recently used first. If that is not enough, a new client is served without a
+ * session, and a session that grows is closed.
  */
 public final class FetchSessions {
   public static final long EVICTABLE_AFTER_MS = 120_000;
   private static final short FIRST_VERSION_WITH_TOPIC_IDS = 13;
 
   private final int max;
+  private final MemoryAccounts memory;
   private final Rng rng;
 
   /** By id, the least recently used first. */
   private final LinkedHashMap<Integer, FetchSession> sessions = new LinkedHashMap<>();
 
-  FetchSessions(int max, Rng rng) {
+  FetchSessions(int max, MemoryAccounts memory, Rng rng) {
+    this.memory = memory;
     this.max = max;
     this.rng = rng;
   }
@@ -44,8 +49,13 @@ public final class FetchSessions {
   FetchPlan plan(FetchRequestData request, short version, long nowMs) {
     var metadata = new FetchMetadata(request.sessionId(), request.sessionEpoch());
     boolean byTopicId = version >= FIRST_VERSION_WITH_TOPIC_IDS;
+    // Not only on demand: a loop cannot evict the idle sessions of another loop.
+    while (memory.used(FETCH_SESSIONS) > memory.limit(FETCH_SESSIONS) / 4 * 3
+        && evictIdle(nowMs, request.sessionId())) {
+      memory.countEvictions(FETCH_SESSIONS, 1);
+    }
     if (metadata.isFull()) {
-      sessions.remove(request.sessionId());
+      remove(request.sessionId());
       List<FetchItem> items = items(request, byTopicId);
       if (metadata.epoch() == FetchMetadata.FINAL_EPOCH) {
         return new FetchPlan.Sessionless(items);
@@ -68,11 +78,22 @@ public final class FetchSessions {
     if (session.byTopicId() != byTopicId) {
       return new FetchPlan.Refused(WireError.FETCH_SESSION_TOPIC_ID_ERROR);
     }
+    long beforeBytes = session.sizeBytes();
     session.update(items(request, byTopicId), forgotten(request, byTopicId));
-    sessions.remove(session.id());
+    long growth = session.sizeBytes() - beforeBytes;
+    if (growth != 0) {
+      memory.add(FETCH_SESSIONS, growth);
+    }
     if (session.isEmpty()) {
+      remove(session.id());
       return new FetchPlan.Sessionless(List.of());
     }
+    if (growth > 0 && !hasRoomFor(0, nowMs, session.id())) {
+      remove(session.id());
+      memory.countEvictions(FETCH_SESSIONS, 1);
+      return new FetchPlan.Refused(WireError.FETCH_SESSION_ID_NOT_FOUND);
+    }
+    sessions.remove(session.id());
     sessions.put(session.id(), session);
     session.used(nowMs);
     return new FetchPlan.Incremental(session, session.epoch());
@@ -80,11 +101,11 @@ public final class FetchSessions {
 
   /** Forgets a session of which the client has not been told. */
   void end(FetchSession session) {
-    sessions.remove(session.id());
+    remove(session.id());
   }
 
   private Optional<FetchSession> begin(List<FetchItem> items, boolean byTopicId, long nowMs) {
-    if (!makeRoom(nowMs)) {
+    if (sessions.size() >= max && !evictIdle(nowMs, FetchMetadata.INVALID_SESSION_ID)) {
       return Optional.empty();
     }
     int id = 1 + rng.below(Integer.MAX_VALUE - 1);
@@ -92,20 +113,45 @@ public final class FetchSessions {
       id = 1 + rng.below(Integer.MAX_VALUE - 1);
     }
     var session = new FetchSession(id, byTopicId, items, nowMs);
+    if (!hasRoomFor(session.sizeBytes(), nowMs, id)) {
+      memory.countRejection(FETCH_SESSIONS);
+      return Optional.empty();
+    }
+    memory.add(FETCH_SESSIONS, session.sizeBytes());
     sessions.put(id, session);
     return Optional.of(session);
   }
 
-  private boolean makeRoom(long nowMs) {
-    if (sessions.size() < max) {
-      return true;
+  /** Evicts idle sessions other than {@code keptId} until {@code bytes} more fit into the share. */
+  private boolean hasRoomFor(long bytes, long nowMs, int keptId) {
+    while (memory.used(FETCH_SESSIONS) + bytes > memory.limit(FETCH_SESSIONS)) {
+      if (!evictIdle(nowMs, keptId)) {
+        return false;
+      }
+      memory.countEvictions(FETCH_SESSIONS, 1);
     }
-    Iterator<FetchSession> oldest = sessions.values().iterator();
-    if (oldest.hasNext() && nowMs - oldest.next().lastUsedMs() > EVICTABLE_AFTER_MS) {
-      oldest.remove();
-      return true;
+    return true;
+  }
+
+  /** Evicts the least recently used session other than {@code keptId}, if it is idle. */
+  private boolean evictIdle(long nowMs, int keptId) {
+    for (FetchSession oldest : sessions.values()) {
+      if (oldest.id() != keptId) {
+        boolean idle = nowMs - oldest.lastUsedMs() > EVICTABLE_AFTER_MS;
+        if (idle) {
+          remove(oldest.id());
+        }
+        return idle;
+      }
     }
     return false;
+  }
+
+  private void remove(int id) {
+    FetchSession session = sessions.remove(id);
+    if (session != null) {
+      memory.add(FETCH_SESSIONS, -session.sizeBytes());
+    }
   }
 
   private static List<FetchItem> items(FetchRequestData request, boolean byTopicId) {

@@ -30,6 +30,9 @@ import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 final class PendingProduce {
   private static final short FIRST_VERSION_WITH_HINTS = 10;
 
+  /** Once a response lists so many invalid records, it lists one for each further batch. */
+  private static final int MAX_RECORD_ERRORS = 1_000;
+
   private final short acks;
   private final short version;
   private final ClusterImage image;
@@ -42,6 +45,7 @@ final class PendingProduce {
   private int underWay = 1; // counts the handler itself until it has started all appends
   private Optional<String> firstFailure = Optional.empty();
   private boolean notLeader;
+  private int recordErrors;
 
   PendingProduce(
       ProduceRequestData request,
@@ -136,7 +140,10 @@ final class PendingProduce {
 
     /** Refuses the whole batch because of single records, which the response lists. */
     void refusedRecords(RecordValidator.Refusal refusal) {
-      for (RecordValidator.RecordError each : refusal.records()) {
+      int listed =
+          Math.min(refusal.records().size(), Math.max(1, MAX_RECORD_ERRORS - recordErrors));
+      recordErrors += listed;
+      for (RecordValidator.RecordError each : refusal.records().subList(0, listed)) {
         into.recordErrors()
             .add(
                 new BatchIndexAndErrorMessage()

@@ -109,6 +109,7 @@ final class RecordValidator {
     if (keys && !found.keyless().isEmpty()) {
       return summed(
           WireError.INVALID_RECORD,
+          found.keylessCount(),
           found.keyless().stream()
               .map(i ->
                   new RecordError(
@@ -143,12 +144,12 @@ final class RecordValidator {
         records);
   }
 
-  private static Optional<Refusal> summed(WireError error, List<RecordError> records) {
+  private static Optional<Refusal> summed(WireError error, int total, List<RecordError> records) {
     return Optional.of(
         new Refusal(
             error,
             "One or more records have been rejected due to "
-                + records.size()
+                + total
                 + " record errors in total, and only showing the first three errors at most: "
                 + records.subList(0, Math.min(SHOWN, records.size())),
             records));

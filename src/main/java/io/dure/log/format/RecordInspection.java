@@ -13,17 +13,26 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * settings require it. Keys and values are skipped while unpacking, so memory use stays small.
  *
  * @param broken what is wrong with the batch as a whole; empty if nothing is
- * @param keyless indexes (from 0) of the records without a key
- * @param untimely records whose timestamp is outside of the allowed range
+ * @param keyless indexes (from 0) of the first {@value #MAX_LISTED} records without a key
+ * @param keylessCount the number of all records without a key
+ * @param untimely the first {@value #MAX_LISTED} records whose timestamp is outside of the allowed
+ *     range
  * @param newestMs the largest timestamp; -1 if no record has one
  */
 public record RecordInspection(
-    Optional<String> broken, List<Integer> keyless, List<Untimely> untimely, long newestMs) {
+    Optional<String> broken,
+    List<Integer> keyless,
+    int keylessCount,
+    List<Untimely> untimely,
+    long newestMs) {
   /**
    * The largest size of all records of a batch together, once unpacked: an event loop must not be
    * held up for seconds by one request.
    */
   static final long MAX_BATCH_BYTES = 256 << 20;
+
+  /** A small compressed batch can hold millions of invalid records. */
+  public static final int MAX_LISTED = 100;
 
   /** The index (from 0) of a record, and its timestamp. */
   public record Untimely(int index, long timestampMs) {}
@@ -47,8 +56,9 @@ public record RecordInspection(
     Optional<String> broken =
         seen.misplaced.or(() -> flaw.map(why -> "the records cannot be unpacked: " + why));
     return broken.isPresent()
-        ? new RecordInspection(broken, List.of(), List.of(), RecordBatch.NO_TIMESTAMP)
-        : new RecordInspection(broken, seen.keyless, seen.untimely, seen.newestMs);
+        ? new RecordInspection(broken, List.of(), 0, List.of(), RecordBatch.NO_TIMESTAMP)
+        : new RecordInspection(
+            broken, seen.keyless, seen.keylessCount, seen.untimely, seen.newestMs);
   }
 
   /** What was found in the records so far. */
@@ -60,6 +70,7 @@ public record RecordInspection(
     private final List<Untimely> untimely = new ArrayList<>(0);
     private Optional<String> misplaced = Optional.empty();
     private long newestMs = RecordBatch.NO_TIMESTAMP;
+    private int keylessCount;
     private int index;
 
     private Seen(long baseOffset, long earliestMs, long latestMs) {
@@ -75,11 +86,15 @@ public record RecordInspection(
         return false;
       }
       if (!record.hasKey()) {
-        keyless.add(index);
+        keylessCount++;
+        if (keyless.size() < MAX_LISTED) {
+          keyless.add(index);
+        }
       }
       long timestampMs = record.timestamp();
       newestMs = Math.max(newestMs, timestampMs);
       if (timestampMs != RecordBatch.NO_TIMESTAMP
+          && untimely.size() < MAX_LISTED
           && (timestampMs < earliestMs || timestampMs > latestMs)) {
         untimely.add(new Untimely(index, timestampMs));
       }

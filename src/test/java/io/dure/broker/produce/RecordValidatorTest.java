@@ -44,6 +44,25 @@ class RecordValidatorTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "cleanup.policy, compact, due to 5000 record errors",
+    "message.timestamp.before.max.ms, 1, due to invalid timestamp"
+  })
+  void onlyTheFirstHundredInvalidRecordsAreListed(String key, String value, String reason) {
+    var builder = new BatchBuilder();
+    for (int i = 0; i < 5_000; i++) {
+      builder.add(Optional.empty(), Optional.of(bytes("v")), 10_000);
+    }
+
+    RecordValidator.Refusal refusal =
+        apply(builder.build(), Map.of(key, value)).refusal().orElseThrow();
+
+    assertThat(refusal.records()).hasSize(100);
+    assertThat(refusal.records().getLast().index()).isEqualTo(99);
+    assertThat(refusal.reason()).contains(reason);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"compact", "compact,delete"})
   void compactedTopicsNameTheRecordsWithoutKeys(String policy) {
     RecordValidator.Refusal refusal =
