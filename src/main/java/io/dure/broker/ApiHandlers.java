@@ -245,7 +245,11 @@ public record ApiHandlers(
         ForwardingHandler.of(new DescribeBalanceApi(), cluster);
     var node =
         new DescribeNodeHandler(
-            cluster, broker.partitions(), quotas::recentWaits, broker.openToAll());
+            cluster,
+            broker.partitions(),
+            quotas::recentWaits,
+            broker.openToAll(),
+            broker.memory()::shares);
     var joinToken = new DescribeJoinTokenHandler(broker.joinTokens(), broker.blocking());
     var authorities = new DescribeAuthoritiesHandler(broker.authorities(), broker.blocking());
     return (request, context, reply) -> {

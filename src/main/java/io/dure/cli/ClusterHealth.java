@@ -99,6 +99,7 @@ final class ClusterHealth {
         partitions(reports.unflushedTopics(answering)),
         Optional.of(quorum),
         reports.waits(asked),
+        reports.memory(asked),
         fromOutside);
   }
 

@@ -160,7 +160,8 @@ final class DoctorCommand implements Callable<Integer> {
     }
     findings.addAll(
         Checkup.of(
-            new Observations(unreached, List.of(), Optional.empty(), Map.of(), fromOutside)));
+            new Observations(
+                unreached, List.of(), Optional.empty(), Map.of(), Map.of(), fromOutside)));
     return answering;
   }
 

@@ -2,6 +2,7 @@ package io.dure.cli;
 
 import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.MemoryUse;
 import io.dure.doctor.QuotaWait;
 import java.util.Collection;
 import java.util.HashMap;
@@ -102,6 +103,17 @@ final class NodeReports {
                 node,
                 told.values().stream().flatMap(text -> QuotaWait.read(text).stream()).toList()));
     return waits;
+  }
+
+  /** Returns for each reporting node the shares of its heap. */
+  Map<Integer, List<MemoryUse>> memory(Collection<Integer> nodes) throws InterruptedException {
+    Map<Integer, String> names = new LinkedHashMap<>();
+    nodes.forEach(node -> names.put(node, "memory." + node));
+    Map<Integer, List<MemoryUse>> memory = new HashMap<>();
+    ask(names)
+        .forEach((node, shares) ->
+            memory.put(node, MemoryUse.parseAll(shares.values().stream().sorted().toList())));
+    return memory;
   }
 
   /** Returns the reporting nodes at which everybody on other machines may do everything. */

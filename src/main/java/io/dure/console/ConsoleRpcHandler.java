@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.PartitionImage;
@@ -90,7 +91,7 @@ final class ConsoleRpcHandler {
 
   private String vitals() {
     NodeView.Disk disk = nodeView.disk();
-    return "wallMs=%d\ndiskTotal=%d\ndiskUsable=%d\ndiskLow=%b\nfailed=%s\nflushP99Ms=%.1f\nunheard=%s\nwaits=%s\nopen=%b\ndata=%s\n"
+    return "wallMs=%d\ndiskTotal=%d\ndiskUsable=%d\ndiskLow=%b\nfailed=%s\nflushP99Ms=%.1f\nunheard=%s\nwaits=%s\nopen=%b\nmemory=%s\ndata=%s\n"
             .formatted(
                 nodeView.wallMs(),
                 disk.totalBytes(),
@@ -103,6 +104,7 @@ final class ConsoleRpcHandler {
                     .collect(Collectors.joining(",")),
                 String.join(" ", nodeView.waits()),
                 nodeView.isOpenToAll(),
+                nodeView.memory().stream().map(MemoryUse::text).collect(Collectors.joining(" ")),
                 disk.path())
         + nodeView
             .certificateEndsMs()

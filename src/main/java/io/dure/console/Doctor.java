@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.Endpoint;
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.doctor.Checkup;
@@ -94,8 +95,13 @@ final class Doctor {
             Stream.of(told.getOrDefault("waits", "").split(" "))
                 .flatMap(text -> QuotaWait.read(text).stream())
                 .toList()));
+    Map<Integer, List<MemoryUse>> memory = new HashMap<>();
+    vitals.forEach((node, values) ->
+        memory.put(
+            node.value(),
+            MemoryUse.parseAll(List.of(values.getOrDefault("memory", "").split(" ", -1)))));
     return new Observations(
-        brokers, partitions(image, nowMs), nodeView.quorum().map(Doctor::of), waits, false);
+        brokers, partitions(image, nowMs), nodeView.quorum().map(Doctor::of), waits, memory, false);
   }
 
   private Observations.Broker observe(BrokerImage broker, Map<String, String> vitals, long nowMs) {

@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -9,9 +10,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Serves {@code /metrics}: the metrics of this node in the Prometheus text format. They are
@@ -24,7 +30,7 @@ final class MetricsPage implements Page {
   /** The time limit for computing the groups' lag; groups beyond it are left out. */
   private static final long GROUPS_WITHIN_MS = 3_000;
 
-  private static final long PAGE_BYTES = 4_096;
+  private static final Pattern RESIDENT = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB$");
 
   private final NodeView nodeView;
   private final Events events;
@@ -49,6 +55,7 @@ final class MetricsPage implements Page {
     partitions(page, nodeView.image());
     metadata(page);
     machine(page);
+    memory(page, nodeView.memory());
     groups(page);
     var bytes = new ByteArrayOutputStream();
     PrometheusTextFormatWriter.create().write(bytes, page.all());
@@ -200,12 +207,39 @@ final class MetricsPage implements Page {
     page.counter("dure_jvm_gc_collections", "Garbage collections", collections);
   }
 
-  /** Returns 0 on systems without Linux's /proc. */
+  private static void memory(Series page, List<MemoryUse> shares) {
+    var limits = page.labelled("dure_memory_limit_bytes", "Size of a share of the heap", "share");
+    var used =
+        page.labelled("dure_memory_used_bytes", "Estimated use of a share of the heap", "share");
+    Map<String, Long> rejections = new HashMap<>();
+    Map<String, Long> evictions = new HashMap<>();
+    for (MemoryUse use : shares) {
+      String label = use.share().label();
+      limits.set(label, (double) use.limitBytes());
+      used.set(label, (double) use.usedBytes());
+      rejections.put(label, use.rejections());
+      evictions.put(label, use.evictions());
+    }
+    page.counters(
+        "dure_memory_rejections",
+        "Requests rejected because a share was full",
+        "share",
+        rejections);
+    page.counters(
+        "dure_memory_evictions",
+        "Entries or connections dropped because a share was full",
+        "share",
+        evictions);
+  }
+
+  /** Returns 0 on systems without Linux's /proc. statm would count pages, whose size varies. */
   private static long residentBytes() {
     try {
-      return Long.parseLong(Files.readString(Path.of("/proc/self/statm")).split(" ", -1)[1])
-          * PAGE_BYTES;
-    } catch (IOException | RuntimeException e) {
+      Matcher line =
+          RESIDENT.matcher(
+              Files.readString(Path.of("/proc/self/status"), StandardCharsets.ISO_8859_1));
+      return line.find() ? Long.parseLong(line.group(1)) * 1024 : 0;
+    } catch (IOException e) {
       return 0;
     }
   }

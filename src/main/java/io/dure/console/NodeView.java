@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
@@ -143,6 +144,9 @@ public interface NodeView {
    * When this node's certificate ends, in milliseconds since 1970; empty if its port has no TLS.
    */
   Optional<Long> certificateEndsMs();
+
+  /** The shares of this node's heap. */
+  List<MemoryUse> memory();
 
   /** Whether everybody who reaches this node from another machine may do everything. */
   boolean isOpenToAll();

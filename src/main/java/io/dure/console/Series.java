@@ -110,6 +110,18 @@ final class Series {
     all.metricSnapshot(counter.build());
   }
 
+  /** A counter with one label. */
+  void counters(String name, String help, String label, Map<String, Long> byLabel) {
+    var counter = CounterSnapshot.builder().name(name).help(help);
+    byLabel.forEach((labelValue, value) ->
+        counter.dataPoint(
+            CounterDataPointSnapshot.builder()
+                .labels(Labels.of(label, labelValue))
+                .value(value.doubleValue())
+                .build()));
+    all.metricSnapshot(counter.build());
+  }
+
   Labelled labelled(String name, String help, String label) {
     var fresh = new Labelled(GaugeSnapshot.builder().name(name).help(help), label);
     labelled.add(fresh);

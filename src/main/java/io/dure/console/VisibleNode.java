@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.Identity;
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -65,6 +66,11 @@ final class VisibleNode implements NodeView {
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
     return node.acknowledgesUnflushed(topic);
+  }
+
+  @Override
+  public List<MemoryUse> memory() {
+    return node.memory();
   }
 
   @Override

@@ -74,6 +74,7 @@ public final class Checkup {
     checkup.quotas();
     checkup.unflushed();
     checkup.strangers();
+    checkup.findings.addAll(MemoryCheck.of(seen.memory()));
     return sorted(checkup.findings);
   }
 

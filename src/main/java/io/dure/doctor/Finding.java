@@ -57,7 +57,9 @@ public record Finding(Code code, Severity severity, Map<String, String> facts) {
     SINGLE_COPY,
     ACKNOWLEDGED_UNFLUSHED,
     OPEN_TO_ALL,
-    CLIENT_THROTTLED
+    CLIENT_THROTTLED,
+    MEMORY_NEARLY_FULL,
+    MEMORY_BUSY
   }
 
   public Finding {

@@ -274,6 +274,19 @@ public enum FindingTexts {
                   + " delete everything.",
               "In a network of your own that may be fine. Otherwise make the cluster secure, which"
                   + " needs no pause: see \"Make an open cluster secure\" in docs/security.md.");
+      case MEMORY_NEARLY_FULL ->
+          new Text(
+              "Broker {broker} uses {percent} % of its {mib} MiB of heap for {share}. Requests that"
+                  + " need more are rejected ({rejections} since its start).",
+              "Delete the groups, topics or ACLs that are no longer needed, and look for a client"
+                  + " that keeps creating group ids or transactional ids. Otherwise give every"
+                  + " broker more heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
+      case MEMORY_BUSY ->
+          new Text(
+              "Broker {broker} uses {percent} % of its {mib} MiB of heap for {share}"
+                  + " ({rejections} rejections and {evictions} evictions since its start).",
+              "The broker makes room by delaying clients or evicting idle entries. If this lasts,"
+                  + " give it more heap with -Xmx in DURE_JVM_OPTS: see docs/sizing.md.");
       case CLIENT_THROTTLED ->
           new Text(
               "{client} uses more than its quota: within the last ten minutes its connections had to"
@@ -455,6 +468,18 @@ public enum FindingTexts {
               "다른 컴퓨터에서 브로커 {brokers}에 닿는 사람은 누구나 모든 것을 읽고 바꾸고 지울 수 있습니다.",
               "믿을 수 있는 네트워크라면 괜찮습니다. 아니라면 클러스터를 보호해 주세요. 멈추지 않고 할 수 있습니다:"
                   + " docs/security.md 의 \"Make an open cluster secure\".");
+      case MEMORY_NEARLY_FULL ->
+          new Text(
+              "브로커 {broker}이(가) {share}에 배정된 힙 {mib} MiB 중 {percent} %를 사용합니다. 메모리가 더 필요한 요청은 거부됩니다(시작 후"
+                  + " {rejections}건).",
+              "더 이상 필요 없는 그룹, 토픽, ACL을 삭제하고, 그룹 ID나 트랜잭션 ID를 계속 만드는 클라이언트가 있는지 확인하세요. 그래도 부족하면"
+                  + " DURE_JVM_OPTS의 -Xmx로 모든 브로커의 힙을 늘리세요. docs/sizing.md를 참고하세요.");
+      case MEMORY_BUSY ->
+          new Text(
+              "브로커 {broker}이(가) {share}에 배정된 힙 {mib} MiB 중 {percent} %를 사용합니다(시작 후 거부 {rejections}건,"
+                  + " 제거 {evictions}건).",
+              "브로커가 클라이언트를 대기시키거나 유휴 항목을 제거해 공간을 확보합니다. 이 상태가 계속되면 DURE_JVM_OPTS의 -Xmx로 힙을 늘리세요."
+                  + " docs/sizing.md를 참고하세요.");
       case CLIENT_THROTTLED ->
           new Text(
               "쿼터를 넘게 쓰는 클라이언트가 있습니다: {client}. 지난 10분 동안 브로커 {brokers}에서 연결들이 모두 {seconds}초를 기다렸습니다.",

@@ -1,5 +1,6 @@
 package io.dure.doctor;
 
+import io.dure.base.MemoryUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.Optional;
  *
  * @param quorum empty if no broker reported it
  * @param waits what brokers tell of clients that had to wait because of quotas, by broker
+ * @param memory the shares of the heap, by broker
  * @param fromOutside whether the observer connects over a network instead of running on a broker's
  *     machine
  */
@@ -18,11 +20,13 @@ public record Observations(
     List<Partition> partitions,
     Optional<Quorum> quorum,
     Map<Integer, List<QuotaWait>> waits,
+    Map<Integer, List<MemoryUse>> memory,
     boolean fromOutside) {
   public Observations {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
     waits = Map.copyOf(waits);
+    memory = Map.copyOf(memory);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.dure.server;
 
 import io.dure.base.Clock;
 import io.dure.base.Latencies;
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.quota.RecentWaits;
@@ -190,6 +191,11 @@ final class InProcessNodeView implements NodeView {
   @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
     return node.get().filter(it -> it.acknowledgesUnflushed(topic)).isPresent();
+  }
+
+  @Override
+  public List<MemoryUse> memory() {
+    return node.get().map(here -> here.memory().shares()).orElse(List.of());
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.dure.console;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.Latencies;
+import io.dure.base.MemoryShare;
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
@@ -170,6 +172,11 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   public boolean acknowledgesUnflushed(TopicImage topic) {
     return TopicSettings.inForce(topic, image, SELF, Map.of())
         .acknowledgesUnflushed(topic.internal());
+  }
+
+  @Override
+  public List<MemoryUse> memory() {
+    return List.of(new MemoryUse(MemoryShare.GROUPS, 1_000, 400, 3, 2));
   }
 
   @Override

@@ -58,7 +58,7 @@ class CheckupTest {
   }
 
   private List<Finding> findings() {
-    return Checkup.of(new Observations(brokers, partitions, quorum, waits, true));
+    return Checkup.of(new Observations(brokers, partitions, quorum, waits, Map.of(), true));
   }
 
   private Finding only() {

@@ -1,6 +1,7 @@
 package io.dure.broker.config;
 
 import io.dure.base.Check;
+import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.quota.RecentWaits;
@@ -39,6 +40,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  *   waits.NODE                  which clients had to wait lately, and because of which quota
  *   unflushed.NODE              topics of which it acknowledges records before it flushes them
  *   open.NODE                   addresses at which everybody on other machines may do everything
+ *   memory.NODE                 the shares of its heap
  *   copy.NODE.TOPIC-PARTITION   state of its replica; no settings if it has none open
  * </pre>
  *
@@ -49,7 +51,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 public final class DescribeNodeHandler
     implements Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> {
   private static final Pattern OF_NODE =
-      Pattern.compile("(?<what>links|waits|unflushed|open)\\.(?<node>\\d{1,9})");
+      Pattern.compile("(?<what>links|waits|unflushed|open|memory)\\.(?<node>\\d{1,9})");
   private static final Pattern COPY =
       Pattern.compile("copy\\.(?<node>\\d{1,9})\\.(?<topic>[^ ]+)-(?<index>\\d{1,9})");
 
@@ -59,6 +61,7 @@ public final class DescribeNodeHandler
   private final Partitions partitions;
   private final Supplier<List<RecentWaits.Wait>> waits;
   private final List<String> openToAll;
+  private final Supplier<List<MemoryUse>> memory;
 
   /**
    * @param waits the clients that had to wait lately because of quotas
@@ -68,11 +71,13 @@ public final class DescribeNodeHandler
       Cluster cluster,
       Partitions partitions,
       Supplier<List<RecentWaits.Wait>> waits,
-      List<String> openToAll) {
+      List<String> openToAll,
+      Supplier<List<MemoryUse>> memory) {
     this.cluster = cluster;
     this.partitions = partitions;
     this.waits = waits;
     this.openToAll = List.copyOf(openToAll);
+    this.memory = memory;
   }
 
   public static boolean isAsked(DescribeConfigsRequestData request) {
@@ -181,6 +186,7 @@ public final class DescribeNodeHandler
           cluster.image().topics().stream()
               .filter(cluster::acknowledgesUnflushed)
               .forEach(topic -> told.put(topic.name(), ""));
+      case "memory" -> memory.get().forEach(use -> told.put(use.share().label(), use.text()));
       default -> openToAll.forEach(address -> told.put(address, ""));
     }
     return told;

@@ -2,7 +2,10 @@ package io.dure.runtime.loop;
 
 import io.dure.base.MemoryBudget;
 import io.dure.base.MemoryShare;
+import io.dure.base.MemoryUse;
+import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
@@ -59,6 +62,14 @@ public final class MemoryAccounts {
 
   public long evictions(MemoryShare share) {
     return of(share).evictions().get();
+  }
+
+  /** The current state of all shares. */
+  public List<MemoryUse> shares() {
+    return Arrays.stream(MemoryShare.values())
+        .map(share ->
+            new MemoryUse(share, limit(share), used(share), rejections(share), evictions(share)))
+        .toList();
   }
 
   private Account of(MemoryShare share) {

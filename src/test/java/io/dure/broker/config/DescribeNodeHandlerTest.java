@@ -41,7 +41,7 @@ class DescribeNodeHandlerTest {
 
   private List<DescribeConfigsResult> ask(String... names) {
     var reply = new FakeReply<DescribeConfigsResponseData>(ApiKeys.DESCRIBE_CONFIGS, VERSION);
-    new DescribeNodeHandler(cluster, partitions, List::of, List.of("10.0.0.1:9092"))
+    new DescribeNodeHandler(cluster, partitions, List::of, List.of("10.0.0.1:9092"), List::of)
         .handle(asking(names), cluster.request(VERSION), reply);
     cluster.loop.turn();
     return reply.get().results();

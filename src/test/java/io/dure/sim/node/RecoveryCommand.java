@@ -71,7 +71,8 @@ final class RecoveryCommand {
         new ElectLeadersHandler(
             cluster, (who, what) -> audit.accept(who + " " + what), Runnable::run);
     this.copies =
-        new DescribeNodeHandler(cluster, cluster.node().partitions(), List::of, List.of());
+        new DescribeNodeHandler(
+            cluster, cluster.node().partitions(), List::of, List.of(), List::of);
   }
 
   SimNode broker() {

@@ -1,0 +1,63 @@
+package io.dure.doctor;
+
+import io.dure.base.MemoryShare;
+import io.dure.base.MemoryUse;
+import io.dure.doctor.Finding.Code;
+import io.dure.doctor.Finding.Severity;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds the shares of the brokers' heaps that are nearly full. */
+final class MemoryCheck {
+  private static final int NEARLY_FULL_PERCENT = 90;
+
+  private MemoryCheck() {}
+
+  /**
+   * Returns one finding for each such share.
+   *
+   * @param memory the shares of each broker
+   */
+  static List<Finding> of(Map<Integer, List<MemoryUse>> memory) {
+    List<Finding> findings = new ArrayList<>();
+    new TreeMap<>(memory)
+        .forEach((broker, shares) -> {
+          for (MemoryUse use : shares) {
+            long percent = 100 * use.usedBytes() / Math.max(1, use.limitBytes());
+            if (percent >= NEARLY_FULL_PERCENT) {
+              findings.add(finding(broker, use, percent));
+            }
+          }
+        });
+    return findings;
+  }
+
+  private static Finding finding(int broker, MemoryUse use, long percent) {
+    boolean rejects = rejectsWhenFull(use.share());
+    return Finding.of(
+        rejects ? Code.MEMORY_NEARLY_FULL : Code.MEMORY_BUSY,
+        rejects ? Severity.MEDIUM : Severity.LOW,
+        "broker",
+        String.valueOf(broker),
+        "share",
+        use.share().label(),
+        "percent",
+        String.valueOf(percent),
+        "mib",
+        String.valueOf(use.limitBytes() >> 20),
+        "rejections",
+        String.valueOf(use.rejections()),
+        "evictions",
+        String.valueOf(use.evictions()));
+  }
+
+  /** The other shares make room without an operator, by delays or evictions. */
+  private static boolean rejectsWhenFull(MemoryShare share) {
+    return switch (share) {
+      case GROUPS, TRANSACTIONS, METADATA -> true;
+      case REQUESTS, RESPONSES, PRODUCERS, FETCH_SESSIONS -> false;
+    };
+  }
+}
