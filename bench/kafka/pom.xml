@@ -9,16 +9,15 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <dependencies>
-    <!-- The newest release whose server artefacts are complete on Maven Central. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
-      <version>4.3.1</version>
+      <version>4.4.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-tools</artifactId>
-      <version>4.3.1</version>
+      <version>4.4.0</version>
     </dependency>
   </dependencies>
   <build>

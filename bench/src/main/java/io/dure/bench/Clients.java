@@ -56,7 +56,12 @@ final class Clients {
   }
 
   KafkaConsumer<byte[], byte[]> consumer() {
+    return consumer(Map.of());
+  }
+
+  KafkaConsumer<byte[], byte[]> consumer(Map<String, Object> more) {
     var settings = new HashMap<>(connection);
+    settings.putAll(more);
     settings.put("enable.auto.commit", false);
     settings.put("auto.offset.reset", "earliest");
     return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -100,6 +105,12 @@ final class Clients {
       if (!(e.getCause() instanceof TopicExistsException)) {
         throw e;
       }
+    }
+  }
+
+  void deleteTopic(String topic) throws ExecutionException, InterruptedException {
+    try (Admin admin = admin()) {
+      admin.deleteTopics(List.of(topic)).all().get();
     }
   }
 

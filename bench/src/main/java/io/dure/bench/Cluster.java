@@ -31,6 +31,7 @@ final class Cluster implements AutoCloseable {
   private static final List<String> KAFKA_FLAGS =
       List.of(
           MOST_HEAP,
+          WarmTurn.JVM_FLAG,
           "-Xms1G",
           "-server",
           "-XX:+UseG1GC",
@@ -156,6 +157,7 @@ final class Cluster implements AutoCloseable {
     var log = folder.resolve("node-" + node + ".log").toFile();
     var builder = new ProcessBuilder(command(node));
     builder.environment().putIfAbsent("DURE_JVM_OPTS", MOST_HEAP);
+    builder.environment().merge("DURE_JVM_OPTS", " " + WarmTurn.JVM_FLAG, String::concat);
     processes.put(
         node,
         builder
@@ -234,6 +236,8 @@ final class Cluster implements AutoCloseable {
         "transaction.state.log.replication.factor=" + copies,
         "transaction.state.log.min.isr=" + Math.max(1, copies - 1),
         "min.insync.replicas=" + Math.max(1, copies - 1),
+        // A deleted topic is removed at once, not during the turn of another system.
+        "log.segment.delete.delay.ms=0",
         flushEach ? "log.flush.interval.messages=1" : "",
         tls.map(Tls::brokerSettings).orElse(Map.of()).entrySet().stream()
             .map(setting -> setting.getKey() + "=" + setting.getValue())

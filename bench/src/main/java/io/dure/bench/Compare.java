@@ -31,7 +31,7 @@ final class Compare implements Callable<Integer> {
 
   /** The rows of {@code --short}. Apache Kafka alone needs minutes to fail over and restart. */
   private static final Pattern MAIN_ROWS =
-      Pattern.compile("^50 producers|5000/s$|acks=all$|1 KB, acks=all, 128|consume");
+      Pattern.compile("^50 producers|5000/s$|acks=all$|1 KB, acks=all, 128|consume 1 KB");
 
   @Spec CommandSpec command;
 
@@ -67,7 +67,9 @@ final class Compare implements Callable<Integer> {
 
   @Option(
       names = "--short",
-      description = "Short loads, little data; without --what or --only, the main rows alone.")
+      description = 
+          "Short loads and little data, without waiting for the JIT compilers: not for publication."
+              + " Without --what or --only, the main rows alone.")
   boolean brief;
 
   @Option(
@@ -86,7 +88,8 @@ final class Compare implements Callable<Integer> {
       names = "--warm",
       defaultValue = "8",
       description =
-          "Seconds for each node of each load that warms a system up (default ${DEFAULT-VALUE}).")
+          "Seconds per node of the first warm-up (default ${DEFAULT-VALUE}). Each load is then"
+              + " repeated until the JIT compilers take less than 5 %% of the brokers' CPU time.")
   int warm = 8;
 
   @Option(names = "--flush", description = "Apache Kafka flushes every message, as Dure does.")
@@ -110,6 +113,9 @@ final class Compare implements Callable<Integer> {
 
   private Optional<Profiler> profiler = Optional.empty();
 
+  /** The number of turns that have ended, of all systems and loads. */
+  private int turn;
+
   private static final String REPLICATED = "replicated";
 
   private record Subject(String name, Cluster cluster) {
@@ -117,6 +123,10 @@ final class Compare implements Callable<Integer> {
     Workloads loads() {
       return new Workloads(cluster.clients(), cluster.pids());
     }
+  }
+
+  private interface Step {
+    void run(Subject subject) throws Exception;
   }
 
   private interface Load {
@@ -163,6 +173,9 @@ final class Compare implements Callable<Integer> {
       for (Subject subject : subjects) {
         end(subject);
       }
+      if (isWanted("restart", "restart")) {
+        restarts(subjects);
+      }
     } finally {
       subjects.forEach(subject -> close(subject.cluster()));
     }
@@ -202,20 +215,28 @@ final class Compare implements Callable<Integer> {
       // Otherwise the first turns would measure the JIT compilers, also that of the clients.
       int warmSeconds = brief ? 3 : warm * subject.cluster().nodes();
       subject.loads().produce("warm-up", 1_024, warmSeconds, Main.ACKS_ALL);
-      subject.loads().consume("warm-up");
-      if (!brief) {
-        subject.loads().endToEnd("paced-5000", 6, 5_000, warmSeconds);
-      }
+      subject.loads().consume("warm-up", 0);
+      subject.cluster().clients().deleteTopic("warm-up");
       sync();
     }
     for (Row row : rows()) {
-      if (what.contains(row.what()) && only.matcher(row.name()).find()) {
+      if (isWanted(row.what(), row.name())) {
         turns(subjects, row);
       }
     }
   }
 
-  private record Row(String what, String name, Load load) {}
+  /** A measurement. {@code before} runs once for each system, {@code after} after every turn. */
+  private record Row(String what, String name, Step before, Load load, Step after) {
+    Row(String what, String name, Load load) {
+      this(what, name, _ -> {}, load, _ -> {});
+    }
+
+    /** Whether the load runs for {@code --seconds}, so that its turns can be repeated. */
+    boolean isSteady() {
+      return List.of("small", "latency", "produce", "consume").contains(what);
+    }
+  }
 
   private List<Row> rows() {
     var rows = new ArrayList<Row>();
@@ -245,10 +266,8 @@ final class Compare implements Callable<Integer> {
     produce(rows, "small", 100, "100 B, acks=all", Main.ACKS_ALL);
     produce(rows, "small-big", 100, "100 B, acks=all, 128 KiB batches", LARGE_BATCHES);
     produce(rows, "lz4", 1_024, "1 KB, acks=all, lz4", LZ4);
-    rows.add(new Row("consume", "consume 1 KB", each -> each.loads().consume("warm-up")));
-    if (what.contains("produce") && only.pattern().isEmpty()) {
-      rows.add(new Row("consume", "consume 100 B", each -> each.loads().consume("small")));
-    }
+    consume(rows, 1_024, "1 KB");
+    consume(rows, 100, "100 B");
     for (int count : brief ? new int[] {10, 500} : new int[] {10, 1_000, 10_000}) {
       rows.add(
           new Row(
@@ -276,29 +295,62 @@ final class Compare implements Callable<Integer> {
 
   private void produce(
       List<Row> rows, String topic, int size, String name, Map<String, Object> settings) {
+    // Each turn has a topic of its own, so that any number of turns fits on the disk.
     rows.add(
         new Row(
             "produce",
             "produce " + name,
-            each -> each.loads().produce(topic, size, seconds, settings)));
+            _ -> {},
+            each -> each.loads().produce(topic + "-" + turn, size, seconds, settings),
+            each -> each.cluster().clients().deleteTopic(topic + "-" + turn)));
   }
 
-  /**
-   * Who begins changes, so that nobody always comes after the same other one. What a system leaves
-   * in the page cache is written to the disk before the next turn, so that no other one waits for
-   * it.
-   */
+  private void consume(List<Row> rows, int size, String name) {
+    String topic = "read-" + size;
+    rows.add(
+        new Row(
+            "consume",
+            "consume " + name,
+            each -> each.loads().produce(topic, size, Math.min(seconds, 5), Main.ACKS_ALL),
+            each -> each.loads().consume(topic, seconds),
+            _ -> {}));
+  }
+
+  /** The order alternates, so that no system always runs after the same other one. */
   private void turns(List<Subject> subjects, Row row) throws Exception {
+    for (Subject subject : subjects) {
+      row.before().run(subject);
+      sync();
+    }
     for (int run = 0; run < runs; run++) {
       for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
-        if (row.what().equals("produce") && !brief) {
-          FreeMemory.fetch();
-        }
         boolean profiled = profiler.isPresent() && run == runs - 1;
-        note(subject, row.name(), profiled ? profile(subject, row) : row.load().run(subject));
-        sync();
+        note(subject, row.name(), warmTurn(subject, row, profiled));
       }
     }
+  }
+
+  private Figures warmTurn(Subject subject, Row row, boolean profiled) throws Exception {
+    if (!row.isSteady()) {
+      return turn(subject, row, profiled);
+    }
+    List<Long> pids = subject.cluster().pids();
+    Callable<Figures> turn = () -> turn(subject, row, profiled);
+    return brief
+        ? WarmTurn.measureOnce(pids, turn)
+        : WarmTurn.measure(subject.name() + "  " + row.name(), pids, turn);
+  }
+
+  /** What a system leaves in the page cache is written to the disk before the next turn. */
+  private Figures turn(Subject subject, Row row, boolean profiled) throws Exception {
+    if (row.what().equals("produce") && !brief) {
+      FreeMemory.fetch();
+    }
+    Figures figures = profiled ? profile(subject, row) : row.load().run(subject);
+    row.after().run(subject);
+    turn++;
+    sync();
+    return figures;
   }
 
   private static void sync() throws IOException, InterruptedException {
@@ -324,29 +376,37 @@ final class Compare implements Callable<Integer> {
         "after the loads",
         new Figures().put("resident MB each", ProcStat.residentMb(cluster.pids())));
     var failures = new Failures(cluster);
-    if (isWanted("failover") && cluster.nodes() > 1) {
+    if (isWanted("failover", "leader killed") && cluster.nodes() > 1) {
       note(subject, "leader killed", failures.failover("failover", Failures.How.KILLED));
+    }
+    if (isWanted("failover", "leader frozen") && cluster.nodes() > 1) {
       note(subject, "leader frozen", failures.failover("failover", Failures.How.FROZEN));
     }
-    if (isWanted("startup")) {
+    if (isWanted("startup", "start, after kill -9")) {
       cluster.killAll();
       long againNs = System.nanoTime();
       cluster.startAll();
       double againMs = new Workloads(cluster.clients(), List.of()).untilFirstAck(againNs, "first");
       note(subject, "start, after kill -9", new Figures().put("first ack ms", againMs));
     }
-    if (isWanted("restart")) {
-      double gib = brief ? 0.25 : 4;
-      note(
-          subject,
-          "start, after kill -9 with %s GiB".formatted(gib),
-          failures.restart("filled", gib));
+  }
+
+  /** Stores the data once, and adds a little before each further restart. */
+  private void restarts(List<Subject> subjects) throws Exception {
+    double gib = brief ? 0.25 : 4;
+    String name = "start, after kill -9 with %s GiB".formatted(gib);
+    for (int run = 0; run < runs; run++) {
+      for (Subject subject : run % 2 == 0 ? subjects : subjects.reversed()) {
+        var failures = new Failures(subject.cluster());
+        note(subject, name, failures.restart("filled", run == 0 ? gib : gib / 64));
+        subject.cluster().clients().awaitReplicas("filled");
+        sync();
+      }
     }
   }
 
-  /** Whether what happens after the loads is measured. */
-  private boolean isWanted(String each) {
-    return what.contains(each) && only.pattern().isEmpty();
+  private boolean isWanted(String kind, String name) {
+    return what.contains(kind) && only.matcher(name).find();
   }
 
   private void note(Subject subject, String name, Figures figures) {

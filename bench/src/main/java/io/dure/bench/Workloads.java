@@ -80,26 +80,32 @@ final class Workloads {
     }
   }
 
-  /** Reads a topic from its start to its end. */
-  Figures consume(String topic) {
-    try (var consumer = clients.consumer()) {
+  /** Reads a topic from its start to its end, repeatedly until {@code seconds} have passed. */
+  Figures consume(String topic, int seconds) {
+    // A fetch that waits at the end of the topic would delay the next pass by 500 ms.
+    try (var consumer = clients.consumer(Map.of("fetch.max.wait.ms", 10))) {
       List<TopicPartition> partitions =
           consumer.partitionsFor(topic).stream()
               .map(p -> new TopicPartition(topic, p.partition()))
               .toList();
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
-      long wanted =
+      long stored =
           consumer.endOffsets(partitions).values().stream().mapToLong(Long::longValue).sum();
+      long wanted = stored;
       long records = 0;
       long[] bytes = {0};
       double cpu = ProcStat.cpuSeconds(pids);
       double ownCpu = ProcStat.cpuSeconds(self());
       long startedNs = System.nanoTime();
-      while (records < wanted && System.nanoTime() - startedNs < 120_000_000_000L) {
+      while (records < wanted && System.nanoTime() - startedNs < (seconds + 120) * 1_000_000_000L) {
         ConsumerRecords<byte[], byte[]> came = consumer.poll(POLL);
         came.forEach(record -> bytes[0] += record.serializedValueSize());
         records += came.count();
+        if (records == wanted && System.nanoTime() - startedNs < seconds * 1_000_000_000L) {
+          consumer.seekToBeginning(partitions);
+          wanted += stored;
+        }
       }
       double tookSeconds = (System.nanoTime() - startedNs) / 1e9;
       return new Figures()
