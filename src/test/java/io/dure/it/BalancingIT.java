@@ -332,7 +332,8 @@ class BalancingIT {
             });
       }
     }
-    assertThat(read).containsAll(acknowledged);
+    // AssertJ's containsAll takes quadratic time, which is minutes for so many records.
+    assertThat(acknowledged.stream().filter(value -> !read.contains(value))).isEmpty();
     assertThat(twice).isEmpty();
   }
 }

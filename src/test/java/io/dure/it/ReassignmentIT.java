@@ -234,7 +234,7 @@ class ReassignmentIT {
       assertThat(numbers).isSorted().doesNotHaveDuplicates();
       read.addAll(values);
     }
-    assertThat(read).containsAll(load.acknowledged);
+    assertThat(load.acknowledged.stream().filter(value -> !read.contains(value))).isEmpty();
     System.out.printf(
         "moved under load: %d acknowledged, p50 %d ms, p99 %d ms, longest %d ms%n",
         load.acknowledged.size(), load.percentile(50), load.percentile(99), load.percentile(100));
