@@ -41,7 +41,7 @@ public final class ApiVersionsHandler
       ApiVersionsRequestData request,
       RequestContext context,
       Reply<ApiVersionsResponseData> reply) {
-    if (context.version() >= FIRST_VERSION_WITH_SOFTWARE && ClientSoftware.of(request).isEmpty()) {
+    if (isInvalid(request, context.version())) {
       reply.send(new ApiVersionsResponseData().setErrorCode(WireError.INVALID_REQUEST.code()));
     } else if (isMeantForAnother(request)) {
       reply.send(ApiVersionsResponseBuilder.rebootstrap());
@@ -54,6 +54,12 @@ public final class ApiVersionsHandler
     ClusterImage image = cluster.image();
     return ApiVersionsResponseBuilder.announcing(
         served, Feature.supported(), image.features(), image.endOffset() - 1, version);
+  }
+
+  /** A client names both the cluster and the node that it expects, or neither. */
+  private static boolean isInvalid(ApiVersionsRequestData request, short version) {
+    return (version >= FIRST_VERSION_WITH_SOFTWARE && ClientSoftware.of(request).isEmpty())
+        || (request.clusterId() == null) != (request.nodeId() < 0);
   }
 
   private boolean isMeantForAnother(ApiVersionsRequestData request) {

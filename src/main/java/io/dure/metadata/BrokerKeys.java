@@ -74,11 +74,8 @@ public final class BrokerKeys {
           "errors.deadletterqueue.group.enable",
           "follower.replication.throttled.replicas",
           "leader.replication.throttled.replicas",
-          "max.decompressed.message.bytes",
           "remote.log.copy.disable",
           "remote.log.delete.on.disable",
-          "remote.copy.lag.bytes",
-          "remote.copy.lag.ms",
           "remote.storage.enable");
 
   /**
@@ -88,6 +85,7 @@ public final class BrokerKeys {
       Map.ofEntries(
           Map.entry("max.message.bytes", "message.max.bytes"),
           Map.entry("min.insync.replicas", MIN_INSYNC_REPLICAS),
+          Map.entry(TopicSettings.MAX_DECOMPRESSED_BYTES, TopicSettings.MAX_DECOMPRESSED_BYTES),
           Map.entry("durability", "durability"),
           Map.entry("compression.type", "compression.type"),
           Map.entry("compression.gzip.level", "compression.gzip.level"),

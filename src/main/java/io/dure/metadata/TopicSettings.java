@@ -34,6 +34,10 @@ public final class TopicSettings {
   public static final String DELETE_RETENTION_MS = "delete.retention.ms";
   public static final String INDEX_INTERVAL_BYTES = "index.interval.bytes";
   public static final String MAX_DECOMPRESSED_BYTES = "max.decompressed.message.bytes";
+
+  /** The default of {@link #MAX_DECOMPRESSED_BYTES}: the size of the largest Java array. */
+  public static final int NO_DECOMPRESSION_LIMIT = Integer.MAX_VALUE - 8;
+
   public static final String MIN_CLEANABLE_DIRTY_RATIO = "min.cleanable.dirty.ratio";
   public static final String PREALLOCATE = "preallocate";
   public static final String SEGMENT_INDEX_BYTES = "segment.index.bytes";
@@ -128,11 +132,11 @@ public final class TopicSettings {
               1,
               "Longest time a record may stay uncompacted."),
           int32(
-              "max.decompressed.message.bytes",
-              Integer.toString(Integer.MAX_VALUE),
+              MAX_DECOMPRESSED_BYTES,
+              Integer.toString(NO_DECOMPRESSION_LIMIT),
               0,
               Integer.MAX_VALUE,
-              "Largest batch after decompression."),
+              "Largest record of a compressed batch, after decompression."),
           int32(
               MAX_MESSAGE_BYTES,
               "1048588",
@@ -166,8 +170,8 @@ public final class TopicSettings {
           flag("preallocate", "Whether segment files are made at full size."),
           flag("remote.log.copy.disable", "Without effect: no topic is tiered."),
           flag("remote.log.delete.on.disable", "Without effect: no topic is tiered."),
-          int64("remote.copy.lag.bytes", "-2", -2, "Without effect: no topic is tiered."),
-          int64("remote.copy.lag.ms", "-2", -2, "Without effect: no topic is tiered."),
+          int64("remote.copy.lag.bytes", "-1", -2, "Without effect: no topic is tiered."),
+          int64("remote.copy.lag.ms", "0", -2, "Without effect: no topic is tiered."),
           flag(REMOTE_STORAGE_ENABLE, "Whether the topic is tiered; not supported."),
           int64(RETENTION_BYTES, "-1", -1, "Bytes kept per partition; -1: no limit."),
           int64(RETENTION_MS, "604800000", -1, "Time that records are kept; -1: for ever."),

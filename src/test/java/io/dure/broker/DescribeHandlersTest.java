@@ -369,7 +369,9 @@ class DescribeHandlersTest {
     assertThat(versions(request.setClusterId(here).setNodeId(1), 5).errorCode()).isZero();
     assertThat(versions(request.setClusterId(here).setNodeId(2), 5).errorCode())
         .isEqualTo(WireError.REBOOTSTRAP_REQUIRED.code());
-    assertThat(versions(request.setClusterId(elsewhere).setNodeId(-1), 5).errorCode())
+    assertThat(versions(request.setClusterId(elsewhere).setNodeId(1), 5).errorCode())
         .isEqualTo(WireError.REBOOTSTRAP_REQUIRED.code());
+    assertThat(versions(request.setClusterId(elsewhere).setNodeId(-1), 5).errorCode())
+        .isEqualTo(WireError.INVALID_REQUEST.code());
   }
 }

@@ -318,7 +318,7 @@ final class ClusterExchanges {
       exchange.tell(
           "nothing", ApiKeys.ALTER_REPLICA_LOG_DIRS, v, new AlterReplicaLogDirsRequestData());
     }
-    for (int v = 1; v <= 4; v++) {
+    for (int v = 1; v <= 5; v++) {
       logDirs("of no topic", v);
       logDirs("of a topic", v, TOPIC);
       logDirs("of a topic that is not here", v, "nosuchtopic");
@@ -353,6 +353,12 @@ final class ClusterExchanges {
 
   // ---- cluster
 
+  private static ApiVersionsRequestData versions(String software) {
+    return new ApiVersionsRequestData()
+        .setClientSoftwareName(software)
+        .setClientSoftwareVersion("1");
+  }
+
   private void cluster() {
     for (int v = 0; v <= 2; v++) {
       exchange.tell("who", ApiKeys.DESCRIBE_CLUSTER, v, new DescribeClusterRequestData());
@@ -374,12 +380,18 @@ final class ClusterExchanges {
             new DescribeClusterRequestData().setEndpointType((byte) 7));
       }
     }
-    exchange.tell("of no name", ApiKeys.API_VERSIONS, 3, new ApiVersionsRequestData());
+    for (int v = 3; v <= 5; v++) {
+      exchange.tell("of no name", ApiKeys.API_VERSIONS, v, new ApiVersionsRequestData());
+      exchange.tell("of a bad name", ApiKeys.API_VERSIONS, v, versions("-x"));
+    }
     exchange.tell(
-        "of a bad name",
+        "for another cluster",
         ApiKeys.API_VERSIONS,
-        3,
-        new ApiVersionsRequestData().setClientSoftwareName("-x").setClientSoftwareVersion("1"));
+        5,
+        versions("x").setClusterId("other").setNodeId(1));
+    exchange.tell("with only a node id", ApiKeys.API_VERSIONS, 5, versions("x").setNodeId(7));
+    exchange.tell(
+        "with only a cluster id", ApiKeys.API_VERSIONS, 5, versions("x").setClusterId("other"));
     exchange.tell(
         "one that is not there",
         ApiKeys.UNREGISTER_BROKER,

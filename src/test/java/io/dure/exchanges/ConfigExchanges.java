@@ -16,14 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class ConfigExchanges {
   private static final String TOPIC = "tuned";
 
-  /** Topic settings that the recorded version of Kafka does not have: those of 4.4, and ours. */
-  private static final Set<String> NOT_RECORDED =
-      Set.of(
-          "durability",
-          "errors.deadletterqueue.group.enable",
-          "max.decompressed.message.bytes",
-          "remote.copy.lag.bytes",
-          "remote.copy.lag.ms");
+  /** Topic settings that only Dure has. */
+  private static final Set<String> NOT_RECORDED = Set.of("durability");
 
   private static final int TOPICS = 2;
   private static final int BROKERS = 4;
@@ -99,6 +93,10 @@ final class ConfigExchanges {
       topic("min in sync below one", only, new Op(0, "min.insync.replicas", "0"));
       topic("min in sync above the replicas", only, new Op(0, "min.insync.replicas", "3"));
       topic("min in sync back", only, new Op(1, "min.insync.replicas", null));
+      for (String limit : List.of("0", "1", "2147483639", "2147483647")) {
+        topic("record limit " + limit, only, new Op(0, "max.decompressed.message.bytes", limit));
+      }
+      topic("record limit back", only, new Op(1, "max.decompressed.message.bytes", null));
       topic("remote storage", only, new Op(0, "remote.storage.enable", "true"));
       topic(
           "throttled replicas",

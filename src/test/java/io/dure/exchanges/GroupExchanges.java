@@ -313,7 +313,7 @@ final class GroupExchanges {
       note(in, ApiKeys.LIST_GROUPS, v, listed);
     }
     if (!state.equals("empty")) {
-      for (int v = 0; v <= 2; v++) {
+      for (int v = 0; v <= 3; v++) {
         tell(in, ApiKeys.DELETE_GROUPS, v, deleteGroups(group));
       }
     }
@@ -411,7 +411,7 @@ final class GroupExchanges {
     for (String type : List.of("classic", "Classic", "consumer", "unheard")) {
       list("type " + type, 5, new ListGroupsRequestData().setTypesFilter(List.of(type)));
     }
-    for (int v = 0; v <= 2; v++) {
+    for (int v = 0; v <= 3; v++) {
       String group = "simple" + (v + 6);
       tell("empty and unknown", ApiKeys.DELETE_GROUPS, v, deleteGroups("simple2", "nobody"));
       tell("empty id", ApiKeys.DELETE_GROUPS, v, deleteGroups(""));

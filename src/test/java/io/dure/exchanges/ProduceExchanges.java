@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ProduceExchanges {
   private static final String TOPIC = "written";
   private static final String COMPACTED = "written-by-key";
+  private static final String LIMITED = "limited";
   private static final String SMALL = "written-small";
   private static final int FIRST_BY_ID = 13;
 
@@ -31,6 +32,7 @@ final class ProduceExchanges {
     exchange.topic(TOPIC, 2, "retention.ms=-1");
     exchange.topic(COMPACTED, 1, "cleanup.policy=compact");
     exchange.topic(SMALL, 1, "max.message.bytes=1000", "retention.ms=-1");
+    exchange.topic(LIMITED, 1, "max.decompressed.message.bytes=500", "retention.ms=-1");
     for (int v = 3; v <= FIRST_BY_ID; v++) {
       exchange.scene();
       all.plain(v);
@@ -73,6 +75,10 @@ final class ProduceExchanges {
     tell("counted from 5", v, TOPIC, Batch.of(2).from(5).records());
     tell("without a key to a compacted topic", v, COMPACTED, Batch.of(2).withoutKeys().records());
     tell("too large", v, SMALL, Batch.of(1).size(1_001).records());
+    var gzip = Compression.gzip().build();
+    tell("decompressed within the limit", v, LIMITED, Batch.of(3).packed(gzip).records());
+    tell("decompressed above the limit", v, LIMITED, Batch.of(1).size(900).packed(gzip).records());
+    tell("uncompressed above the limit", v, LIMITED, Batch.of(1).size(900).records());
     tell("of the future", v, TOPIC, Batch.of(1).at(inTwoHours).records());
     exchange.tell("acks 2", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), 2));
     exchange.tell("acks -2", ApiKeys.PRODUCE, v, request(v, TOPIC, 0, Batch.of(1).records(), -2));

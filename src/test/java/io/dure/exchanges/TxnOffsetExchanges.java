@@ -3,6 +3,7 @@ package io.dure.exchanges;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -22,10 +23,11 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Requests about offsets that are committed in transactions, in versions 0 to 5. */
+/** Requests about offsets that are committed in transactions, in versions 0 to 6. */
 final class TxnOffsetExchanges {
   private static final String TOPIC = "read";
   private static final int LAST_WITHOUT_OWN_EPOCHS = 4;
+  private static final int FIRST_BY_ID = 6;
 
   private final Exchange exchange;
 
@@ -36,7 +38,7 @@ final class TxnOffsetExchanges {
   static void ask(Exchange exchange) {
     Coordinators.prepare(exchange);
     var all = new TxnOffsetExchanges(exchange);
-    for (int version = 0; version <= 5; version++) {
+    for (int version = 0; version <= 6; version++) {
       exchange.scene();
       all.of(version);
     }
@@ -134,7 +136,7 @@ final class TxnOffsetExchanges {
     Exchange.until("the coordinator", () -> error.applyAsInt(asking.get()) == 0);
   }
 
-  private static TxnOffsetCommitRequestData commit(
+  private TxnOffsetCommitRequestData commit(
       int v, Producer producer, String group, String topic, int partition, long offset) {
     var of =
         new TxnOffsetCommitRequestPartition()
@@ -146,8 +148,15 @@ final class TxnOffsetExchanges {
         .setGroupId(group)
         .setProducerId(producer.id())
         .setProducerEpoch(producer.epoch())
-        .setTopics(
-            List.of(new TxnOffsetCommitRequestTopic().setName(topic).setPartitions(List.of(of))));
+        .setTopics(List.of(topic(v, topic).setPartitions(List.of(of))));
+  }
+
+  private TxnOffsetCommitRequestTopic topic(int v, String name) {
+    if (v < FIRST_BY_ID) {
+      return new TxnOffsetCommitRequestTopic().setName(name);
+    }
+    Uuid id = name.equals(TOPIC) ? Topics.id(exchange, name) : new Uuid(1, 2);
+    return new TxnOffsetCommitRequestTopic().setTopicId(id);
   }
 
   private static OffsetDeleteRequestData delete(String group) {

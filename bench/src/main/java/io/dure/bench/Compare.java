@@ -67,7 +67,7 @@ final class Compare implements Callable<Integer> {
 
   @Option(
       names = "--short",
-      description = 
+      description =
           "Short loads and little data, without waiting for the JIT compilers: not for publication."
               + " Without --what or --only, the main rows alone.")
   boolean brief;

@@ -16,8 +16,7 @@ import java.util.Optional;
  * @param afterMaxMs maximum distance of a timestamp into the future
  * @param keys true if each record needs a key, as in compacted topics
  * @param packing compression in which batches are stored; empty to keep that of the producer
- * @param maxDecompressedBytes maximum decompressed size of a batch whose records have to be
- *     inspected
+ * @param maxDecompressedBytes maximum size of a record in a compressed batch
  */
 record ProduceSettings(
     int maxBatchBytes,
@@ -61,6 +60,11 @@ record ProduceSettings(
     long latestMs = nowMs + afterMaxMs;
     return new BatchValidator.Limits(
         maxBatchBytes, nowMs - beforeMaxMs, latestMs < 0 ? Long.MAX_VALUE : latestMs);
+  }
+
+  /** True if compressed batches have to be decompressed to check the size of their records. */
+  boolean sizes() {
+    return maxDecompressedBytes < TopicSettings.NO_DECOMPRESSION_LIMIT;
   }
 
   /** True if the timestamp of every record has to be checked, not only the largest one. */

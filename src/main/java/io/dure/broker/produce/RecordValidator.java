@@ -1,5 +1,6 @@
 package io.dure.broker.produce;
 
+import io.dure.log.format.BatchFormat;
 import io.dure.log.format.BatchRecords;
 import io.dure.log.format.Recompression;
 import io.dure.log.format.RecordInspection;
@@ -11,9 +12,9 @@ import java.util.Optional;
 
 /**
  * Checks and converts single records where the topic's settings require it: keys in compacted
- * topics, limits for old timestamps, another compression. Batches of other topics are not
- * decompressed, as that would cost more than all other work on them, unless the timestamp in the
- * header cannot be right.
+ * topics, limits for old timestamps or for the size of records, another compression. Batches of
+ * other topics are not decompressed, as that would cost more than all other work on them, unless
+ * the timestamp in the header cannot be right.
  */
 final class RecordValidator {
   private static final int SHOWN = 3;
@@ -51,17 +52,17 @@ final class RecordValidator {
     boolean doubtful =
         BatchValidator.isUntimely(batch, limits)
             || (!rules.appendTime() && ProducedBatches.isTimeDoubtful(batch));
-    if (!rules.keys() && !rules.times() && !doubtful && !repack) {
+    boolean sized = rules.sizes() && BatchFormat.codec(batch, batch.position()) != 0;
+    if (!rules.keys() && !rules.times() && !doubtful && !repack && !sized) {
       return new Outcome(batch, Optional.empty());
     }
+    int maxRecordBytes = sized ? rules.maxDecompressedBytes() : Integer.MAX_VALUE;
     RecordInspection found =
         RecordInspection.of(
             batch,
             limits.earliestMs(),
             limits.latestMs(),
-            repack
-                ? Math.min(rules.maxDecompressedBytes(), repackedBytes(limits))
-                : rules.maxDecompressedBytes());
+            repack ? Math.min(maxRecordBytes, repackedBytes(limits)) : maxRecordBytes);
     Optional<Refusal> refusal = refusal(found, rules.keys(), limits, topic + "-" + index);
     if (refusal.isEmpty()) {
       ProducedBatches.correctTime(batch, found.newestMs());
