@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds the shares of the brokers' heaps that are nearly full. */
+/** Finds the shares of the brokers' heaps that are nearly full or have rejected state. */
 final class MemoryCheck {
   private static final int NEARLY_FULL_PERCENT = 90;
 
@@ -26,7 +26,9 @@ final class MemoryCheck {
         .forEach((broker, shares) -> {
           for (MemoryUse use : shares) {
             long percent = 100 * use.usedBytes() / Math.max(1, use.limitBytes());
-            if (percent >= NEARLY_FULL_PERCENT) {
+            // These shares keep reserves, and coordinators reject when their own part is full.
+            boolean rejected = rejectsWhenFull(use.share()) && use.rejections() > 0;
+            if (percent >= NEARLY_FULL_PERCENT || rejected) {
               findings.add(finding(broker, use, percent));
             }
           }

@@ -277,10 +277,10 @@ class ConsolePagesTest {
         .contains("# TYPE dure_records_appended_total counter")
         .contains("dure_records_appended_total 100.0")
         .contains("dure_partitions_led 2.0")
-        .contains("dure_memory_limit_bytes{share=\"groups\"} 1000.0")
-        .contains("dure_memory_used_bytes{share=\"groups\"} 400.0")
-        .contains("dure_memory_rejections_total{share=\"groups\"} 3.0")
-        .contains("dure_memory_evictions_total{share=\"groups\"} 2.0")
+        .contains("dure_memory_limit_bytes{share=\"producers\"} 1000.0")
+        .contains("dure_memory_used_bytes{share=\"producers\"} 400.0")
+        .contains("dure_memory_rejections_total{share=\"producers\"} 3.0")
+        .contains("dure_memory_evictions_total{share=\"producers\"} 2.0")
         .contains(
             "dure_throttled_seconds_total{client=\"user billing\",quota=\"producer_byte_rate\"}"
                 + " 2.5")

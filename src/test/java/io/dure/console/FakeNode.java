@@ -176,7 +176,7 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
 
   @Override
   public List<MemoryUse> memory() {
-    return List.of(new MemoryUse(MemoryShare.GROUPS, 1_000, 400, 3, 2));
+    return List.of(new MemoryUse(MemoryShare.PRODUCERS, 1_000, 400, 3, 2));
   }
 
   @Override

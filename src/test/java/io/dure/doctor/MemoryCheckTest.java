@@ -18,7 +18,12 @@ class MemoryCheckTest {
 
   @Test
   void shareBelowNinetyPercentIsNoFinding() {
-    assertThat(findings(MemoryShare.GROUPS, 89)).isEmpty();
+    assertThat(findings(MemoryShare.PRODUCERS, 89)).isEmpty();
+  }
+
+  @Test
+  void shareThatHasRejectedStateIsAFindingAtAnyUse() {
+    assertThat(findings(MemoryShare.GROUPS, 29)).hasSize(1);
   }
 
   @Test
