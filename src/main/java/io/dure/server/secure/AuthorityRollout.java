@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -29,11 +31,16 @@ import java.util.stream.Collectors;
 public final class AuthorityRollout implements CertificateAuthorities {
   private static final long ANSWER_MS = 3_000;
 
+  /** Wait for a step, which writes files and loads certificates. Below the command's timeout. */
+  private static final long APPLY_MS = 4_500;
+
   /**
-   * Timeouts of the attempts to apply a step. Dropping a CA closes the connections between nodes
-   * that were opened with its certificates, so the first responses may be lost.
+   * When a drop is sent, from the first attempt on. It closes the connections between nodes that
+   * were opened with the CA's certificates, so a request or its response may be lost.
    */
-  private static final List<Long> APPLY_MS = List.of(500L, 1_000L, ANSWER_MS);
+  private static final List<Long> DROP_ATTEMPTS_MS = List.of(0L, 1_000L, 2_500L);
+
+  private static final List<Long> ONCE = List.of(0L);
 
   private final NodeClient client;
   private final Supplier<ClusterImage> image;
@@ -55,7 +62,7 @@ public final class AuthorityRollout implements CertificateAuthorities {
   @Override
   public synchronized Answer take(Step step, String name) {
     try {
-      Told told = ask("", List.of(ANSWER_MS));
+      Told told = ask("", ONCE, ANSWER_MS);
       if (step == Step.SHOW) {
         return shown(told);
       }
@@ -68,7 +75,11 @@ public final class AuthorityRollout implements CertificateAuthorities {
             case USE -> AuthorityChange.use(told.nodes(), name);
             case DROP, SHOW -> AuthorityChange.drop(told.nodes(), name);
           };
-      Told after = ask(next.keyPem() + next.certificatePem(), APPLY_MS);
+      Told after =
+          ask(
+              next.keyPem() + next.certificatePem(),
+              step == Step.DROP ? DROP_ATTEMPTS_MS : ONCE,
+              APPLY_MS);
       return after.missing().isEmpty()
           ? shown(after)
           : new Answer.Refused(
@@ -84,17 +95,18 @@ public final class AuthorityRollout implements CertificateAuthorities {
    * Asks all nodes at once.
    *
    * @param authorities to take, as PEM text; empty to change nothing
-   * @param timeoutsMs one for each attempt
+   * @param attemptsMs when the request is sent to a node that has not responded yet
    */
-  private Told ask(String authorities, List<Long> timeoutsMs) {
+  private Told ask(String authorities, List<Long> attemptsMs, long timeoutMs) {
     byte[] text = authorities.getBytes(StandardCharsets.UTF_8);
     var answers = new ConcurrentHashMap<NodeId, Optional<ByteBuffer>>();
     List<Thread> threads =
         image.get().brokers().stream()
             .map(broker ->
                 Thread.ofVirtual()
-                    .start(
-                        () -> answers.put(broker.node(), answer(broker.node(), text, timeoutsMs))))
+                    .start(() ->
+                        answers.put(
+                            broker.node(), answer(broker.node(), text, attemptsMs, timeoutMs))))
             .toList();
     for (Thread each : threads) {
       try {
@@ -115,16 +127,25 @@ public final class AuthorityRollout implements CertificateAuthorities {
     return told;
   }
 
-  private Optional<ByteBuffer> answer(NodeId node, byte[] text, List<Long> timeoutsMs) {
+  private Optional<ByteBuffer> answer(
+      NodeId node, byte[] text, List<Long> attemptsMs, long timeoutMs) {
     ByteBuffer request =
         ByteBuffer.allocate(2 + text.length).putShort(PeerApiKey.AUTHORITIES).put(text).flip();
-    for (long timeoutMs : timeoutsMs) {
-      Optional<ByteBuffer> response = client.answer(node, request.duplicate(), timeoutMs);
-      if (response.isPresent()) {
-        return response;
-      }
+    var first = new CompletableFuture<Optional<ByteBuffer>>();
+    for (long atMs : attemptsMs) {
+      // Earlier attempts stay open: the node may only be slow.
+      CompletableFuture.delayedExecutor(atMs, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+          .execute(() -> {
+            if (!first.isDone()) {
+              Optional<ByteBuffer> response =
+                  client.answer(node, request.duplicate(), timeoutMs - atMs);
+              if (response.isPresent() || atMs == attemptsMs.getLast()) {
+                first.complete(response);
+              }
+            }
+          });
     }
-    return Optional.empty();
+    return first.completeOnTimeout(Optional.empty(), timeoutMs, TimeUnit.MILLISECONDS).join();
   }
 
   private static String reasons(Told told) {
