@@ -149,15 +149,15 @@ class SecureClusterIT {
     open.awaitMore(100);
 
     cluster.restart(1, "--secure", "-c", "ssl.allow.plaintext=true");
+    String token = done(DureProcess.run(founders, "", "token", "--data", folder + "/1")).out();
+    for (int n = 2; n <= 3; n++) {
+      cluster.restart(n, "--token", token.strip(), "-c", "ssl.allow.plaintext=true");
+    }
     assertThat(DureProcess.run(cluster.address(1), "", "token").errors()).contains("needs a login");
     assertThat(
             DureProcess.run(cluster.address(1), "", "user", "create", "eve", "--files", "" + folder)
                 .errors())
         .contains("needs a login");
-    String token = done(DureProcess.run(founders, "", "token", "--data", folder + "/1")).out();
-    for (int n = 2; n <= 3; n++) {
-      cluster.restart(n, "--token", token.strip(), "-c", "ssl.allow.plaintext=true");
-    }
     open.awaitMore(100);
     try (var secure = new SteadyLoad(founders, cluster.settings("admin"), "orders", 1, 5)) {
       secure.awaitMore(100);
