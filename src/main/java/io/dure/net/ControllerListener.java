@@ -7,22 +7,17 @@ import io.dure.base.NodeId;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
-import io.dure.wire.Request;
-import io.dure.wire.RequestSink;
-import io.dure.wire.Responder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The listener at a voter's address in {@code controller.quorum.voters}. It rejects every hello
- * with the address of the inter-broker listener, and serves no Kafka API. It therefore gives no
- * access to the cluster, even if it is less secure than the inter-broker listener. Its connections
- * have their own small limits.
+ * with the address of the inter-broker listener, and never responds to a Kafka request. It
+ * therefore gives no access to the cluster, even if it is less secure than the inter-broker
+ * listener. Its connections have their own small limits.
  */
 public final class ControllerListener {
   private static final int MAX_FRAME_BYTES = 64 << 10;
@@ -56,7 +51,6 @@ public final class ControllerListener {
     var memory = new MemoryAccounts(MemoryBudget.ofHeap(BUDGET_BYTES));
     var inbound =
         new InboundConnections(settings, memory, clock, security, new Redirect(disclosed));
-    inbound.open(new NoApis());
     return new ControllerListener(Listener.bind(address, loops, inbound, security.listener()));
   }
 
@@ -98,17 +92,5 @@ public final class ControllerListener {
 
     @Override
     public void onClosed(NodeId from, Connection connection) {}
-  }
-
-  private static final class NoApis implements RequestSink {
-    @Override
-    public void dispatch(Request request, Responder responder) {
-      throw new IllegalStateException("the controller listener serves no API");
-    }
-
-    @Override
-    public Set<ApiKeys> served() {
-      return Set.of();
-    }
   }
 }

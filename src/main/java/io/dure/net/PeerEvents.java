@@ -69,6 +69,12 @@ public interface PeerEvents {
    */
   void rejected(Endpoint address, String reason);
 
+  /**
+   * A connection to the address was closed at once, without a response. A peer with another
+   * security protocol does that, and so does a proxy in front of a stopped peer.
+   */
+  void hungUp(Endpoint address);
+
   /** The peer at the address has accepted this broker's credentials and responded to its hello. */
   void accepted(Endpoint address);
 }

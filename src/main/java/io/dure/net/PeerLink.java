@@ -66,6 +66,9 @@ final class PeerLink implements SocketLoop.Channel {
 
     /** See {@link PeerEvents#rejected}. */
     void rejected(Endpoint address, String reason);
+
+    /** See {@link PeerEvents#hungUp}. */
+    void hungUp(Endpoint address);
   }
 
   private enum State {
@@ -257,6 +260,9 @@ final class PeerLink implements SocketLoop.Channel {
       nextInPlaintext =
           !secure.hasHeard()
               && inboundConnections.brokers().tls().filter(Tls::allowsPlaintext).isPresent();
+      if (!secure.hasHeard() && !nextInPlaintext) {
+        reportHangUp();
+      }
       close(e.toString());
     }
   }
@@ -357,7 +363,16 @@ final class PeerLink implements SocketLoop.Channel {
     } else if (heard && state == State.GREETING) {
       onRejected(PeerRejections.NOT_A_BROKER);
     } else {
+      if (state != State.STREAMING) {
+        reportHangUp();
+      }
       close("closed by the other side");
+    }
+  }
+
+  private void reportHangUp() {
+    if (inboundConnections.nowMs() - dialledMs < PeerRejections.AT_ONCE_MS) {
+      owner.hungUp(address);
     }
   }
 

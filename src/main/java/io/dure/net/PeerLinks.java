@@ -279,5 +279,10 @@ public final class PeerLinks implements Outbox {
     public void rejected(Endpoint address, String reason) {
       events.rejected(address, reason);
     }
+
+    @Override
+    public void hungUp(Endpoint address) {
+      events.hungUp(address);
+    }
   }
 }

@@ -17,6 +17,16 @@ public final class PeerRejections {
       "it closes the connection during the login; every broker needs the same username and password"
           + " in its sasl.jaas.config";
 
+  /** A running server closed the connection at its first bytes. */
+  public static final String OTHER_PROTOCOL =
+      "a server is running there, but it closes this node's connection at once. Check that it is a"
+          + " Dure node, that this is its inter-broker or controller listener, that the listener has"
+          + " the same security protocol on both nodes, and, with ACLs and PLAINTEXT, that its"
+          + " super.users has User:ANONYMOUS";
+
+  /** A connection that is closed later than this may have been waiting in a proxy. */
+  public static final int AT_ONCE_MS = 1_000;
+
   private PeerRejections() {}
 
   /** Whether TLS itself failed, and not the connection below it. */

@@ -3,10 +3,12 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.net.PeerRejections;
 import io.dure.net.SocketLoop;
 import io.dure.server.VoterConfig.Voter;
 import io.dure.wire.PeerHello;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,6 +69,9 @@ final class ClusterEntry {
 
   /** Peers without a cluster that were met before this node had one. */
   private final Map<NodeId, Endpoint> early = new HashMap<>();
+
+  /** Addresses that {@link #onHungUp} is probing. */
+  private final Set<Endpoint> probing = new HashSet<>();
 
   private boolean clusterAnnounced;
   private boolean serving;
@@ -164,6 +169,7 @@ final class ClusterEntry {
   }
 
   void onAccepted(Endpoint address) {
+    probing.remove(address);
     rejections.onAccepted(address);
   }
 
@@ -172,6 +178,23 @@ final class ClusterEntry {
       rejections.onRejected(address, reason, clock.nowMs());
       checkRejections();
     }
+  }
+
+  /** Finds out, on another thread, whether a running server has closed the connection. */
+  void onHungUp(Endpoint address) {
+    if (serving || !probing.add(address)) {
+      return;
+    }
+    Thread.ofVirtual()
+        .name("probe " + address)
+        .start(() -> {
+          boolean running = PeerSocket.isServerRunning(address);
+          host.post(() -> {
+            if (probing.remove(address) && running) {
+              onRejected(address, PeerRejections.OTHER_PROTOCOL);
+            }
+          });
+        });
   }
 
   /**

@@ -58,6 +58,9 @@ final class PeerEventForwarder implements PeerEvents {
     /** See {@link PeerEvents#rejected}. */
     void onRejected(Endpoint address, String reason);
 
+    /** See {@link PeerEvents#hungUp}. */
+    void onHungUp(Endpoint address);
+
     /** See {@link PeerEvents#accepted}. */
     void onAccepted(Endpoint address);
   }
@@ -150,6 +153,11 @@ final class PeerEventForwarder implements PeerEvents {
   @Override
   public void rejected(Endpoint address, String reason) {
     listener.onRejected(address, reason);
+  }
+
+  @Override
+  public void hungUp(Endpoint address) {
+    listener.onHungUp(address);
   }
 
   @Override

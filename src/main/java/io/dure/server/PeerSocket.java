@@ -6,14 +6,19 @@ import io.dure.net.PeerRejections;
 import io.dure.net.login.OutgoingLogin;
 import io.dure.net.tls.Tls;
 import io.dure.wire.PeerHello;
+import io.dure.wire.RequestFrame;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +43,12 @@ final class PeerSocket implements AutoCloseable {
   /** The other end has sent something, so it is not a proxy in front of a stopped node. */
   private boolean heard;
 
-  private PeerSocket() {}
+  private final Endpoint address;
+  private final long openedNs = System.nanoTime();
+
+  private PeerSocket(Endpoint address) {
+    this.address = address;
+  }
 
   /** Connects, with the TLS handshake and the login that {@code security} requires. */
   static PeerSocket connect(Endpoint to, BrokerSecurity security) throws IOException {
@@ -54,7 +64,7 @@ final class PeerSocket implements AutoCloseable {
       if (tls.filter(Tls::allowsPlaintext).isPresent()) {
         return open(to);
       }
-      throw classified(e);
+      throw connection.explained(classified(e));
     }
     try {
       if (security.account().isPresent()) {
@@ -68,7 +78,7 @@ final class PeerSocket implements AutoCloseable {
   }
 
   private static PeerSocket open(Endpoint to) throws IOException {
-    var connection = new PeerSocket();
+    var connection = new PeerSocket(to);
     try {
       connection.socket.connect(new InetSocketAddress(to.host(), to.port()), CONNECT_TIMEOUT_MS);
       connection.socket.setSoTimeout(RESPONSE_TIMEOUT_MS);
@@ -85,13 +95,47 @@ final class PeerSocket implements AutoCloseable {
         : e;
   }
 
+  /** Turns a connection that a running server has closed at once into a rejection. */
+  private IOException explained(IOException e) {
+    boolean atOnce =
+        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs) < PeerRejections.AT_ONCE_MS;
+    return !(e instanceof Rejected) && atOnce && isServerRunning(address)
+        ? new Rejected(PeerRejections.OTHER_PROTOCOL)
+        : e;
+  }
+
+  /**
+   * Sends ApiVersions in plaintext. A server responds, or holds the request while it starts; a
+   * proxy in front of a stopped server closes the connection.
+   */
+  static boolean isServerRunning(Endpoint address) {
+    ByteBuffer body =
+        RequestFrame.encode(ApiKeys.API_VERSIONS, (short) 0, 0, "", new ApiVersionsRequestData());
+    ByteBuffer frame =
+        ByteBuffer.allocate(Integer.BYTES + body.remaining()).putInt(body.remaining()).put(body);
+    try (PeerSocket connection = open(address)) {
+      return connection.keepsOpen(frame.flip());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private boolean keepsOpen(ByteBuffer request) throws IOException {
+    socket.setSoTimeout(2 * PeerRejections.AT_ONCE_MS);
+    try {
+      return exchange(request).hasRemaining();
+    } catch (SocketTimeoutException e) {
+      return true;
+    }
+  }
+
   private void logIn(OutgoingLogin login) throws IOException {
     OutgoingLogin.Step next = login.begin();
     while (next instanceof OutgoingLogin.Step.Send(ByteBuffer frame)) {
       try {
         next = login.onAnswer(exchange(frame));
       } catch (EOFException e) {
-        throw heard ? new Rejected(PeerRejections.LOGIN_CLOSED) : e;
+        throw heard ? new Rejected(PeerRejections.LOGIN_CLOSED) : explained(e);
       }
       heard = true;
     }
@@ -111,7 +155,7 @@ final class PeerSocket implements AutoCloseable {
     } catch (EOFException e) {
       throw heard
           ? new Rejected(PeerRejections.NOT_A_BROKER)
-          : new EOFException("the connection was closed without a response");
+          : explained(new EOFException("the connection was closed without a response"));
     } catch (PeerHello.OtherVersion e) {
       throw e;
     } catch (RuntimeException e) {

@@ -245,6 +245,11 @@ final class Server {
     }
 
     @Override
+    public void onHungUp(Endpoint address) {
+      post(() -> entry.onHungUp(address));
+    }
+
+    @Override
     public void onAccepted(Endpoint address) {
       post(() -> entry.onAccepted(address));
     }

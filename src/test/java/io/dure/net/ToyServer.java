@@ -133,6 +133,9 @@ final class ToyServer implements AutoCloseable {
     public void rejected(Endpoint address, String reason) {}
 
     @Override
+    public void hungUp(Endpoint address) {}
+
+    @Override
     public void accepted(Endpoint address) {}
 
     @Override
