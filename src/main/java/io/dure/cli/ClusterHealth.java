@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
@@ -32,6 +33,8 @@ import org.apache.kafka.common.errors.AuthorizationException;
  * answered in time is left unknown, except for the lists of brokers and topics, which are required.
  */
 final class ClusterHealth {
+  private static final long VOTER_SILENCE_MS = 5_000;
+
   /** A controller answers quickly or not at all. */
   private static final long CONTROLLER_MS = 2_000;
 
@@ -141,6 +144,19 @@ final class ClusterHealth {
     }
   }
 
+  /** The voters that have caught up lately, compared with the leader's own timestamp. */
+  private static Set<Integer> responsive(QuorumInfo info) {
+    long newestMs =
+        info.voters().stream()
+            .mapToLong(voter -> voter.lastCaughtUpTimestamp().orElse(0))
+            .max()
+            .orElse(0);
+    return info.voters().stream()
+        .filter(voter -> newestMs - voter.lastCaughtUpTimestamp().orElse(0) < VOTER_SILENCE_MS)
+        .map(QuorumInfo.ReplicaState::replicaId)
+        .collect(Collectors.toSet());
+  }
+
   private Observations.Quorum quorum() throws InterruptedException {
     try {
       QuorumInfo info =
@@ -157,7 +173,7 @@ final class ClusterHealth {
       }
       Optional<Integer> leader =
           info.leaderId() < 0 ? Optional.empty() : Optional.of(info.leaderId());
-      return new Observations.Quorum(leader, voters, behind);
+      return new Observations.Quorum(leader, voters, behind, responsive(info));
     } catch (ExecutionException | TimeoutException e) {
       return new Observations.Quorum(Optional.empty(), List.of(), Map.of());
     }

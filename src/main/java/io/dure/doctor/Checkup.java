@@ -88,11 +88,16 @@ public final class Checkup {
     findings.add(Finding.of(code, severity, facts));
   }
 
+  private boolean isLive(int voter, Observations.Quorum quorum) {
+    boolean listed = seen.brokers().stream().anyMatch(broker -> broker.id() == voter);
+    return listed ? live.contains(voter) : quorum.responsive().contains(voter);
+  }
+
   private void quorum() {
     seen.quorum()
         .ifPresent(quorum -> {
           List<Integer> away =
-              quorum.voters().stream().filter(voter -> !live.contains(voter)).toList();
+              quorum.voters().stream().filter(voter -> !isLive(voter, quorum)).toList();
           List<Integer> voters =
               quorum.voters().isEmpty()
                   ? seen.brokers().stream().map(Broker::id).toList()

@@ -4,6 +4,7 @@ import io.dure.base.MemoryUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The state of a cluster as observed at one moment. What the observer cannot see is empty, and is
@@ -148,9 +149,20 @@ public record Observations(
    * The metadata quorum.
    *
    * @param behind how many records a voter lacks, if that is known
+   * @param responsive voters that have caught up lately. This shows the state of controller-only
+   *     nodes, which are not listed to clients.
    */
-  public record Quorum(Optional<Integer> leader, List<Integer> voters, Map<Integer, Long> behind) {
+  public record Quorum(
+      Optional<Integer> leader,
+      List<Integer> voters,
+      Map<Integer, Long> behind,
+      Set<Integer> responsive) {
+    public Quorum(Optional<Integer> leader, List<Integer> voters, Map<Integer, Long> behind) {
+      this(leader, voters, behind, Set.of());
+    }
+
     public Quorum {
+      responsive = Set.copyOf(responsive);
       voters = List.copyOf(voters);
       behind = Map.copyOf(behind);
     }

@@ -59,11 +59,6 @@ public final class ControllerListener {
     listener.start();
   }
 
-  /** The bound port. */
-  public int port() {
-    return listener.port();
-  }
-
   private record Redirect(PeerHello self) implements InboundConnections.PeerStreams {
     private String reason() {
       return "this is the controller listener of node %d; its inter-broker listener is at %s"

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The settings of the first listener in {@code controller.listener.names}. Voters accept
@@ -26,8 +27,15 @@ record ControllerListenerSettings(
     given = Map.copyOf(given);
   }
 
-  boolean isOwnSetting(String key) {
-    return key.startsWith(prefix()) || (protocol.hasLogins() && key.equals(MECHANISM));
+  /** The keys that have an effect on this listener. */
+  Set<String> keys() {
+    Set<String> keys = new HashSet<>();
+    given.keySet().stream().filter(key -> key.startsWith(prefix())).forEach(keys::add);
+    if (protocol.hasLogins()) {
+      keys.add(MECHANISM);
+      keys.add(LoginServerSettings.ENABLED_MECHANISMS.key());
+    }
+    return keys;
   }
 
   private String prefix() {

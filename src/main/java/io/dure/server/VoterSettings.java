@@ -115,7 +115,7 @@ final class VoterSettings {
             own.map(KafkaListeners.Listener::address),
             own.flatMap(KafkaListeners.Listener::advertised),
             given);
-    given.keySet().stream().filter(listener::isOwnSetting).forEach(used::add);
+    used.addAll(listener.keys());
     return listener;
   }
 

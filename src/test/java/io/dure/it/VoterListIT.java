@@ -84,6 +84,7 @@ class VoterListIT {
         var records = new AcknowledgedRecords(address(5), Map.of())) {
       records.write(TOPIC, 100);
       records.assertEachIsReadOnce();
+      assertThat(DureProcess.run(address(4), "", "doctor").out()).doesNotContain("no controller");
       assertThat(admin.describeCluster().controller().get().id()).isIn(4, 5, 6);
       assertThat(admin.describeTopics(List.of(TOPIC)).allTopicNames().get().get(TOPIC).partitions())
           .allSatisfy(partition ->

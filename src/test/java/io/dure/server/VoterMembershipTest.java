@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.net.login.Mechanism;
 import io.dure.server.VoterConfig.Voter;
 import io.dure.wire.PeerHello;
 import java.util.Arrays;
@@ -136,6 +137,23 @@ class VoterMembershipTest {
 
     assertThat(config.listeners().getFirst().advertised()).contains(new Endpoint("h", 9094));
     assertThat(config.withoutEffect()).isEmpty();
+  }
+
+  @Test
+  void saslSettingsThatOnlyTheControllerListenerUsesAreApplied() throws ConfigException {
+    Config config =
+        Config.of(
+            Map.of(
+                "listeners", "SSL://:9092",
+                "controller.listener.names", "CONTROLLER",
+                "listener.security.protocol.map", "SSL:SSL,CONTROLLER:SASL_SSL",
+                "sasl.enabled.mechanisms", "PLAIN",
+                "sasl.mechanism.controller.protocol", "PLAIN",
+                "controller.quorum.voters", THREE));
+
+    ControllerListenerSettings listener = config.voters().orElseThrow().listener().orElseThrow();
+    assertThat(listener.read(new Endpoint("h", 9093)).logins().orElseThrow().betweenBrokers())
+        .contains(Mechanism.PLAIN);
   }
 
   private static VoterConfig voters(String list, String roles) throws ConfigException {
