@@ -442,9 +442,12 @@ final class Server {
       } else if (!serving) {
         exitIfMetadataIsLost();
         log.info(
-            "waiting for a majority of {}; connected to {}",
+            "waiting for a majority of {}; connected to {}{}",
             identity.meta().voters(),
-            peerEvents.connected());
+            peerEvents.connected(),
+            node.get().metadata().incomplete()
+                ? ". If most voters have lost their data, see dure recover-metadata --help"
+                : "");
       }
     });
     threads.first().schedule(REPORT_EVERY_MS, this::report);
