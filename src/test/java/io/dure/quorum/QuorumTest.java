@@ -170,6 +170,18 @@ class QuorumTest {
     assertThat(quorum.replica().state()).isEqualTo(new ReplicaState(4, 4));
   }
 
+  /** The candidate's older log still lists this node, so it cannot win without this node's vote. */
+  @Test
+  void removedVoterStandsIfCandidateWithOlderLogNeedsItsVote() {
+    Quorum quorum = voter(SELF, List.of(TWO, THREE), state(3, 3), LOG);
+    var preVote = new QuorumEffect.Send(THREE, question(4, true, 3, 10));
+    assertThat(pass(quorum, 0, 2_000)).doesNotContain(preVote);
+
+    ask(quorum, TWO, 4, true, 3, 9);
+
+    assertThat(pass(quorum, 2_020, 4_000)).contains(preVote);
+  }
+
   @Test
   void soundsOutTheOthersBeforeItStands() {
     Quorum quorum = voter(state(3, 3), LOG);
