@@ -2,6 +2,7 @@ package io.dure.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.DiskFile;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.BatchFormat;
 import io.dure.log.format.HostileBatches;
@@ -19,8 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records found by their timestamps. */
 class TimeLookupTest {
-  private final PartitionLog log =
-      PartitionLog.open(new SimDisk(new SimRng(1)), "orders-0", LogSettings.DEFAULT);
+  private static final String TIME_INDEX = "orders-0/00000000000000000000.timeindex";
+  private static final int TIME_ENTRY_BYTES = 12;
+
+  private final SimDisk disk = new SimDisk(new SimRng(1));
+  private final PartitionLog log = PartitionLog.open(disk, "orders-0", LogSettings.DEFAULT);
 
   private void append(ByteBuffer batch) {
     log.appendAsLeader(batch, 1, 0);
@@ -51,6 +55,25 @@ class TimeLookupTest {
         .isEqualTo(HostileBatches.NEWEST_MS);
     assertThat(log.firstAtOrAfter(2_500, log.endOffset()))
         .contains(new TimedOffset(2 + records, 3_000));
+  }
+
+  /** The changed timestamps still ascend, so only the batches can reveal that they are wrong. */
+  @Test
+  void timeIndexWithLoweredTimestampsSkipsNoRecord() {
+    for (int offset = 0; offset < 40; offset++) {
+      append(LogFixture.batch(1, 1_000, 1_000L * (offset + 1)));
+    }
+    LogFixture.flush(log);
+    log.close();
+    DiskFile index = disk.open(TIME_INDEX);
+    for (int entry = 0; entry < 4; entry++) {
+      index.write((long) entry * TIME_ENTRY_BYTES, ByteBuffer.allocate(8).putLong(0, entry + 1));
+    }
+    index.close();
+
+    PartitionLog reopened = PartitionLog.open(disk, "orders-0", LogSettings.DEFAULT);
+
+    assertThat(reopened.firstAtOrAfter(1_500, 40)).contains(new TimedOffset(1, 2_000));
   }
 
   @Test
