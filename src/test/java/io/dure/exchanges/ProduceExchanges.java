@@ -8,7 +8,9 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +99,7 @@ final class ProduceExchanges {
     by("a new epoch that begins at 3", v, id, 1, 3);
     by("a new epoch", v, id, 1, 0);
     by("an old epoch", v, id, 0, 2);
-    by("a stranger that begins at 4", v, id + 500_000 + v, 0, 4);
+    unknownProducer(v, id + 500_000 + v);
     tell(
         "transactional without saying so",
         v,
@@ -109,6 +111,19 @@ final class ProduceExchanges {
         v,
         request(v, TOPIC, 0, Batch.of(1).by(new Writer(id, (short) 1, 1, true)).records(), -1)
             .setTransactionalId("unheard"));
+  }
+
+  /** A new leader of Dure accepts this batch only as a retry; see docs/differences.md. */
+  private void unknownProducer(int v, long id) {
+    MemoryRecords records = Batch.of(1).by(new Writer(id, (short) 0, 4, false)).records();
+    ProduceResponseData response =
+        exchange.ask(ApiKeys.PRODUCE, v, request(v, TOPIC, 0, records, -1));
+    short error =
+        response.responses().iterator().next().partitionResponses().getFirst().errorCode();
+    if (error == Errors.NOT_ENOUGH_REPLICAS.code()) {
+      response = exchange.ask(ApiKeys.PRODUCE, v, request(v, TOPIC, 0, records, -1));
+    }
+    exchange.note("by one with memory: a stranger that begins at 4", ApiKeys.PRODUCE, v, response);
   }
 
   private void by(String what, int v, long id, int epoch, int sequence) {

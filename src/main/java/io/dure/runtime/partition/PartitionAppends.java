@@ -77,18 +77,7 @@ final class PartitionAppends {
         loopReplicas.metrics().refuse();
         Loop.reply(caller, done, partition.refused(WireError.KAFKA_STORAGE_ERROR, NO_ROOM));
       }
-      case ProducerVerdict.Accepted _ when !admitProducer(batches) -> {
-        // All clients retry this error, without a metadata request.
-        loopReplicas.metrics().refuse();
-        Loop.reply(
-            caller,
-            done,
-            partition.refused(WireError.NOT_ENOUGH_REPLICAS, ProducerAdmission.NO_MEMORY));
-      }
-      case ProducerVerdict.Accepted _ ->
-          appendNow(batches, deadlineMs, caller, done)
-              .ifPresent(info ->
-                  loopReplicas.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
+      case ProducerVerdict.Accepted _ -> appendIfAdmitted(batches, deadlineMs, caller, done);
       case ProducerVerdict.Duplicate duplicate -> repeat(duplicate, deadlineMs, caller, done);
       case ProducerVerdict.OldDuplicate(long endOffset) ->
           replyWhenCommitted(endOffset, OLD_DUPLICATE, deadlineMs, caller, done);
@@ -99,10 +88,22 @@ final class PartitionAppends {
     }
   }
 
-  private boolean admitProducer(ByteBuffer batches) {
-    return loopReplicas
-        .producerAdmission()
-        .admit(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
+  private void appendIfAdmitted(
+      ByteBuffer batches, long deadlineMs, Executor caller, Consumer<AppendOutcome> done) {
+    Optional<String> rejection =
+        loopReplicas
+            .producerAdmission()
+            .rejection(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
+    if (rejection.isPresent()) {
+      // All clients retry this error, without a metadata request.
+      loopReplicas.metrics().refuse();
+      Loop.reply(caller, done, partition.refused(WireError.NOT_ENOUGH_REPLICAS, rejection.get()));
+      return;
+    }
+    int sizeBytes = batches.remaining();
+    appendNow(batches, deadlineMs, caller, done)
+        .ifPresent(info ->
+            loopReplicas.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
   }
 
   /** The guard if it is of the epoch that this node leads now, or else none. */

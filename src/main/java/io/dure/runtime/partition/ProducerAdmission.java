@@ -5,6 +5,7 @@ import io.dure.log.format.BatchFormat;
 import io.dure.log.producer.ProducerTable;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.IntSupplier;
 
@@ -13,14 +14,17 @@ import java.util.function.IntSupplier;
  * Accessed only from one event loop.
  *
  * <p>An unknown producer may begin with any sequence number, and may have several batches in
- * flight. A later one must not overtake one that was rejected. So after a rejection, a batch that
- * does not have sequence 0 is accepted only as a retry, and only if no lower sequence was seen.
+ * flight. A later one must not overtake one that was rejected: here for lack of memory, or by any
+ * broker before this one became the leader (KAFKA-15591). So after either event, a batch that does
+ * not have sequence 0 is accepted only as a retry, and only if no lower sequence was seen.
  */
 final class ProducerAdmission {
-  /** The error message for the client. */
-  static final String NO_MEMORY =
+  private static final String NO_MEMORY =
       "the broker's memory for producer state is nearly exhausted, so new producers are delayed;"
           + " reuse producers, or give the broker a larger heap";
+
+  private static final String EARLIER_BATCH_FIRST =
+      "an earlier batch of this producer may have been rejected; retry the batches in order";
 
   private static final int MAX_WAITING = 4_096;
 
@@ -46,12 +50,20 @@ final class ProducerAdmission {
     this.replicas = replicas;
   }
 
-  /** Returns whether batches that the table has accepted may be appended now. */
-  boolean admit(PartitionId partition, String topic, ProducerTable table, ByteBuffer batches) {
+  /** A replica of this loop has become the leader of its partition. */
+  void onLeaderChange() {
+    orderedUntilMs = memory.nowMs() + IN_FLIGHT_MS;
+  }
+
+  /**
+   * Returns why batches that the table has accepted must be retried; empty if they are admitted.
+   */
+  Optional<String> rejection(
+      PartitionId partition, String topic, ProducerTable table, ByteBuffer batches) {
     int at = batches.position();
     long id = BatchFormat.producerId(batches, at);
     if (id == BatchFormat.NO_PRODUCER || table.contains(id)) {
-      return true;
+      return Optional.empty();
     }
     var key = new Key(partition, id, BatchFormat.producerEpoch(batches, at));
     int sequence = BatchFormat.baseSequence(batches, at);
@@ -63,10 +75,11 @@ final class ProducerAdmission {
         sequence == 0 || (known ? sequence == lowestSequence : nowMs >= orderedUntilMs);
     if (inOrder && (!memory.isScarce() || memory.admit(table.entries(), replicas.getAsInt()))) {
       waiting.remove(key);
-      return true;
+      return Optional.empty();
     }
     if (inOrder) {
       orderedUntilMs = nowMs + IN_FLIGHT_MS;
+      memory.countRejection(topic + "-" + partition.index());
     }
     // Sequence 0 needs no entry of its own, so a flood of new producers displaces none.
     if (sequence <= lowestSequence && (known || sequence != 0)) {
@@ -75,7 +88,6 @@ final class ProducerAdmission {
         waiting.pollFirstEntry();
       }
     }
-    memory.countRejection(topic + "-" + partition.index());
-    return false;
+    return Optional.of(inOrder ? NO_MEMORY : EARLIER_BATCH_FIRST);
   }
 }

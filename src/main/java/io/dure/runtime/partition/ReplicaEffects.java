@@ -77,6 +77,7 @@ final class ReplicaEffects {
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
       case ReplicaEffect.Leads e -> {
         partition.onLeads(e.epoch());
+        loopReplicas.producerAdmission().onLeaderChange();
         groupCommitLog.log().purgeGuard().onLeads();
         host.start().onLeads();
       }

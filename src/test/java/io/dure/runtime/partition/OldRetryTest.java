@@ -77,10 +77,33 @@ class OldRetryTest {
 
   @Test
   void batchBeforeFirstSequenceInLogIsNotDuplicate() {
+    assertError(produce(3), WireError.NOT_ENOUGH_REPLICAS); // a new leader waits for a retry
     commit(3, 13);
 
     assertError(produce(2), WireError.OUT_OF_ORDER_SEQUENCE_NUMBER);
     assertError(produce(3), WireError.DUPLICATE_SEQUENCE_NUMBER);
+  }
+
+  /** KAFKA-15591: the first batch reached a broker that did not lead the partition yet. */
+  @Test
+  void secondBatchDoesNotOvertakeTheFirstAtANewLeader() {
+    assertError(produce(1), WireError.NOT_ENOUGH_REPLICAS);
+    commit(0, 2);
+  }
+
+  @Test
+  void secondBatchDoesNotOvertakeTheFirstAfterFailover() {
+    client.produceUntilCommitted(partition, "of another producer");
+    cluster.runForMs(60_000);
+    cluster.kill(client.awaitLeader(partition));
+    assertError(produce(1), WireError.NOT_ENOUGH_REPLICAS);
+    commit(0, 2);
+  }
+
+  @Test
+  void establishedLeaderAcceptsAnyFirstSequenceAtOnce() {
+    cluster.runForMs(60_000);
+    commit(40, 42);
   }
 
   @Test

@@ -82,7 +82,7 @@ class ProducerMemoryTest {
   private boolean produce(PackedProducers to, long id, int sequence) {
     ByteBuffer batch = batch(id, sequence, WALL_MS);
     var partition = new PartitionId(TopicId.ZERO, tables.indexOf(to));
-    boolean admitted = admission.admit(partition, "t", to.table(), batch);
+    boolean admitted = admission.rejection(partition, "t", to.table(), batch).isEmpty();
     if (admitted) {
       apply(to.table(), batch);
     }
