@@ -205,6 +205,11 @@ final class GroupCluster {
         .toList();
   }
 
+  /** The running nodes other than {@code node}. */
+  List<SimNode> others(SimNode node) {
+    return cluster.alive().stream().filter(sim -> !sim.id().equals(node.id())).toList();
+  }
+
   GroupShards at(SimNode sim) {
     return shards.get(sim.id());
   }
