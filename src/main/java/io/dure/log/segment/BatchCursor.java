@@ -34,6 +34,10 @@ public final class BatchCursor {
   private final long start;
   private final long limit;
   private ByteBuffer chunk = ByteBuffer.allocate(0);
+
+  /** Reused by {@link #verify}, which a replay calls for every batch. */
+  private ByteBuffer whole = ByteBuffer.allocate(0);
+
   private long chunkStart;
   private long position;
   private long next;
@@ -190,8 +194,12 @@ public final class BatchCursor {
     if (isBuffered(next)) {
       matches = BatchFormat.crcMatches(chunk, at, size);
     } else {
-      ByteBuffer whole = ByteBuffer.allocate(size);
-      matches = file.read(position, whole) == size && BatchFormat.crcMatches(whole.flip(), 0, size);
+      if (whole.capacity() < size) {
+        whole = ByteBuffer.allocate(size);
+      }
+      matches =
+          file.read(position, whole.clear().limit(size)) == size
+              && BatchFormat.crcMatches(whole.flip(), 0, size);
     }
     if (!matches) {
       demand("the checksum of the batch at offset " + baseOffset() + " does not match");

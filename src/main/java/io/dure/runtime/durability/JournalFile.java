@@ -45,6 +45,7 @@ final class JournalFile {
   interface Groups {
     /**
      * @param at the group's position
+     * @param group its batches are valid only during the call
      */
     void take(JournalFile file, long at, JournalGroup group);
   }
@@ -81,7 +82,9 @@ final class JournalFile {
       return;
     }
     number = JournalGroup.fileOf(first.getLong(0));
-    for (Found next = next(); next instanceof Found.Whole(JournalGroup group); next = next()) {
+    var reader = new JournalGroup.Reader(file::read);
+    Found next = next(reader);
+    for (; next instanceof Found.Whole(JournalGroup group); next = next(reader)) {
       group.entries().forEach(entry -> need(entry.partition(), entry.end()));
       all.take(this, end, group);
       neededFiles = group.needed();
@@ -90,14 +93,14 @@ final class JournalFile {
       ended = group.ends();
       groups++;
     }
-    damaged = next() instanceof Found.Damaged || hasLaterGroup();
+    damaged = next instanceof Found.Damaged || hasLaterGroup();
     if (groups == 0 && !damaged) {
       number = 0; // its beginning was never durable
     }
   }
 
-  private Found next() {
-    return ended ? new Found.None() : JournalGroup.read(file::read, end, nextGroup());
+  private Found next(JournalGroup.Reader reader) {
+    return ended ? new Found.None() : reader.read(end, nextGroup());
   }
 
   /** Whether a group behind the first one that is missing was written: then that one was whole. */

@@ -199,29 +199,58 @@ record JournalGroup(
 
   // ---- reading ----
 
-  /** Reads the group with this number, which would stand at {@code at}. */
-  static Found read(Bytes file, long at, long number) {
-    ByteBuffer first = bytes(file, at, SECTOR_BYTES);
-    if (first.remaining() < SECTOR_BYTES || first.getLong(0) != number) {
-      return new Found.None();
+  /**
+   * Reads the groups of one file. It reuses its buffers, because touching fresh heap for each group
+   * takes longer than reading it. The batches of a group are valid until the next read.
+   */
+  static final class Reader {
+    private final Bytes file;
+    private ByteBuffer sectors = ByteBuffer.allocate(SECTOR_BYTES);
+    private ByteBuffer content = ByteBuffer.allocate(0);
+
+    Reader(Bytes file) {
+      this.file = file;
     }
-    int contentBytes = first.getInt(SIZE_AT);
-    if (contentBytes < HEAD_BYTES || contentBytes > MOST_BYTES) {
-      return new Found.Damaged();
-    }
-    int size = sectors(contentBytes) * SECTOR_BYTES;
-    ByteBuffer all = bytes(file, at, size);
-    if (all.remaining() < size) {
-      return new Found.None();
-    }
-    for (int sector = 0; sector < all.limit(); sector += SECTOR_BYTES) {
-      if (all.getLong(sector) != number) {
+
+    /** Reads the group with this number, which would stand at {@code at}. */
+    Found read(long at, long number) {
+      if (!fill(at, SECTOR_BYTES) || sectors.getLong(0) != number) {
         return new Found.None();
       }
+      int contentBytes = sectors.getInt(SIZE_AT);
+      if (contentBytes < HEAD_BYTES || contentBytes > MOST_BYTES) {
+        return new Found.Damaged();
+      }
+      int size = sectors(contentBytes) * SECTOR_BYTES;
+      if (!fill(at, size)) {
+        return new Found.None();
+      }
+      for (int sector = 0; sector < size; sector += SECTOR_BYTES) {
+        if (sectors.getLong(sector) != number) {
+          return new Found.None();
+        }
+      }
+      if (sectors.getInt(CRC_AT) != crc(sectors, 0, contentBytes)) {
+        return new Found.Damaged();
+      }
+      content = cleared(content, contentBytes);
+      return new Found.Whole(decode(number, copyContent(sectors, content), upToBlock(size)));
     }
-    return all.getInt(CRC_AT) == crc(all, 0, contentBytes)
-        ? new Found.Whole(decode(number, contentOf(all, contentBytes), upToBlock(size)))
-        : new Found.Damaged();
+
+    /** Returns false if the file ends before {@code count} bytes. */
+    private boolean fill(long at, int count) {
+      sectors = cleared(sectors, count);
+      file.read(at, sectors);
+      return sectors.flip().remaining() == count;
+    }
+
+    private static ByteBuffer cleared(ByteBuffer buffer, int count) {
+      ByteBuffer fitting =
+          buffer.capacity() >= count
+              ? buffer
+              : ByteBuffer.allocate(Math.max(count, 2 * buffer.capacity()));
+      return fitting.clear().limit(count);
+    }
   }
 
   /** Reads {@code count} bytes of a group's content, which begin at {@code from} in it. */
@@ -229,18 +258,14 @@ record JournalGroup(
     int each = SECTOR_BYTES - STAMP_BYTES;
     int first = from / each;
     int sectors = sectors(from + count) - first;
-    ByteBuffer all = bytes(file, groupAt + (long) first * SECTOR_BYTES, sectors * SECTOR_BYTES);
-    return contentOf(all, sectors * each).slice(from - first * each, count);
+    ByteBuffer all = ByteBuffer.allocate(sectors * SECTOR_BYTES);
+    file.read(groupAt + (long) first * SECTOR_BYTES, all);
+    return copyContent(all.flip(), ByteBuffer.allocate(sectors * each))
+        .slice(from - first * each, count);
   }
 
-  private static ByteBuffer bytes(Bytes file, long at, int count) {
-    ByteBuffer bytes = ByteBuffer.allocate(count);
-    file.read(at, bytes);
-    return bytes.flip();
-  }
-
-  private static ByteBuffer contentOf(ByteBuffer sectors, int contentBytes) {
-    ByteBuffer content = ByteBuffer.allocate(contentBytes);
+  /** Fills {@code content} from the sectors without their stamps, and returns it. */
+  private static ByteBuffer copyContent(ByteBuffer sectors, ByteBuffer content) {
     for (int at = 0; content.hasRemaining(); at += SECTOR_BYTES) {
       int count = Math.min(content.remaining(), SECTOR_BYTES - STAMP_BYTES);
       content.put(content.position(), sectors, at + STAMP_BYTES, count);

@@ -72,7 +72,7 @@ public final class JournalProbe {
     if (known != null && known.bytes().equals(bytesOf(known.found(), file, at))) {
       return known.found();
     }
-    Found found = JournalGroup.read(reader(file), at, number);
+    Found found = new JournalGroup.Reader(reader(file)).read(at, number);
     if (found instanceof Found.Whole whole) {
       ByteBuffer bytes = bytesOf(whole, file, at);
       decoded.put(key, new Decoded(ByteBuffer.allocate(bytes.limit()).put(bytes).flip(), whole));
