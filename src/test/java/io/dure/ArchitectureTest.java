@@ -31,11 +31,12 @@ import org.junit.jupiter.api.Test;
  * must not touch. It guards the architecture and nothing else.
  */
 class ArchitectureTest {
-  private static final Set<String> DATA = Set.of("base", "log", "wire");
+  private static final Set<String> DATA = Set.of("base", "codec", "log", "wire");
   private static final Set<String> PROTOCOL =
       Set.of(
           "security",
           "metadata",
+          "rpc",
           "replication",
           "durability",
           "quorum",
@@ -88,9 +89,11 @@ class ArchitectureTest {
     Map<String, Set<String>> arrows = new TreeMap<>();
     arrows.put("base", Set.of());
     arrows.put("log", Set.of("base"));
-    arrows.put("wire", Set.of("base"));
+    arrows.put("codec", Set.of("base"));
+    arrows.put("wire", Set.of("base", "codec"));
     arrows.put("security", Set.of("base"));
     arrows.put("metadata", union(DATA, Set.of("security")));
+    arrows.put("rpc", Set.of("base", "codec", "security", "metadata"));
     arrows.put("replication", DATA);
     arrows.put("durability", union(DATA, Set.of("replication")));
     arrows.put("quorum", union(DATA, Set.of("replication")));
@@ -107,6 +110,8 @@ class ArchitectureTest {
     arrows.put("config", Set.of());
     arrows.put("console", Set.of("base", "security", "metadata", "doctor"));
     arrows.put("server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "pki")));
+    // No package may use compat, so that it can be deleted.
+    arrows.put("compat", union(DATA, PROTOCOL, SHELL));
     // The command line is a client like any other: the launcher starts brokers, not it.
     arrows.put("cli", Set.of("base", "config", "security", "doctor", "pki"));
     return arrows;

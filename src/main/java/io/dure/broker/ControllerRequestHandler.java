@@ -10,18 +10,20 @@ import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.replica.AlterPartitionReassignmentsApi;
 import io.dure.broker.replica.ElectLeadersApi;
 import io.dure.broker.replica.UnregisterBrokerApi;
+import io.dure.broker.request.ControllerErrors;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.security.AlterCredentialsApi;
 import io.dure.broker.security.AlterQuotasApi;
 import io.dure.broker.security.CreateAclsApi;
 import io.dure.broker.security.DeleteAclsApi;
-import io.dure.broker.security.JoinTokenRpc;
 import io.dure.broker.topic.CreatePartitionsApi;
 import io.dure.broker.topic.CreateTopicsApi;
 import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.txn.AllocateProducerIdsApi;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
+import io.dure.rpc.PeerRequest.ChangeJoinToken;
+import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.peer.RpcHandler;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -74,15 +76,28 @@ public final class ControllerRequestHandler implements RpcHandler {
   }
 
   @Override
+  public void registerWith(RequestHandlers handlers) {
+    RpcHandler.super.registerWith(handlers);
+    handlers.register(
+        ChangeJoinToken.class,
+        (request, respond) ->
+            controller.accept(
+                new Command.ChangeJoinToken(request.event(), request.token(), request.wallMs()),
+                decided -> respond.accept(decided.map(ControllerRequestHandler::tokenResponse))));
+  }
+
+  private static ChangeJoinToken.Response tokenResponse(CommandResult decided) {
+    CommandResult.Result result =
+        decided instanceof CommandResult.SecurityChanged
+            ? CommandResult.Result.DONE
+            : ControllerErrors.of(decided);
+    return new ChangeJoinToken.Response(result.error().code(), result.message());
+  }
+
+  @Override
   public void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
     ForwardedRequestCodec.Asked asked;
     try {
-      Optional<Command> ofToken = JoinTokenRpc.command(request);
-      if (ofToken.isPresent()) {
-        controller.accept(
-            ofToken.get(), decided -> answer.accept(decided.map(JoinTokenRpc::response)));
-        return;
-      }
       asked = ForwardedRequestCodec.asked(request);
     } catch (RuntimeException e) {
       LOG.warn("a request for the controller cannot be read", e);

@@ -3,6 +3,8 @@ package io.dure.broker;
 import io.dure.base.NodeId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.TypedRequest;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -41,15 +43,16 @@ public final class NodeClient {
   public <R extends ApiMessage> Optional<R> ask(
       NodeId node, ApiKeys api, int version, ApiMessage body, long timeoutMs) {
     ByteBuffer request = ForwardedRequestCodec.request(api, (short) version, CLIENT_ID, body);
-    return answer(node, request, timeoutMs)
-        .map(bytes -> (R) ForwardedRequestCodec.response(api, (short) version, bytes));
+    return request(node, new PeerRequest.Kafka(request), timeoutMs)
+        .map(it -> (R) ForwardedRequestCodec.response(api, (short) version, it.body()));
   }
 
-  /** Like {@link #ask}, with a request and a response that are already encoded. */
-  public Optional<ByteBuffer> answer(NodeId node, ByteBuffer request, long timeoutMs) {
-    var answer = new CompletableFuture<Optional<ByteBuffer>>();
-    cluster.requestBroker(
-        node, request, cluster.nowMs() + timeoutMs, Runnable::run, answer::complete);
+  /** As {@link #ask}, for a typed request. */
+  public <R> Optional<R> request(NodeId node, TypedRequest<R> request, long timeoutMs) {
+    var answer = new CompletableFuture<Optional<R>>();
+    cluster
+        .requests()
+        .request(node, request, cluster.nowMs() + timeoutMs, Runnable::run, answer::complete);
     try {
       return answer.get(timeoutMs + GRACE_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {

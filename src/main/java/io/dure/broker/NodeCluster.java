@@ -13,11 +13,9 @@ import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.Partitions.Leadership;
-import java.nio.ByteBuffer;
+import io.dure.runtime.peer.BrokerRequests;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 
 /**
  * The {@link Cluster} of a running broker, backed by this process's {@link Node}. Thread-safe, as
@@ -33,9 +31,8 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
    */
   public static NodeCluster of(
       NodeId self, Node node, Clock clock, Rng rng, ClientAddresses addresses) {
-    node.setControllerRequestHandler(
-        new ControllerRequestHandler(
-            (command, done) -> node.command(command, Runnable::run, done), rng));
+    new ControllerRequestHandler((command, done) -> node.command(command, Runnable::run, done), rng)
+        .registerWith(node.controllerHandlers());
     return new NodeCluster(self, node, clock, addresses);
   }
 
@@ -91,18 +88,7 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
   }
 
   @Override
-  public void requestController(
-      ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
-    node.requestController(request, deadlineMs, caller, done);
-  }
-
-  @Override
-  public void requestBroker(
-      NodeId to,
-      ByteBuffer request,
-      long deadlineMs,
-      Executor caller,
-      Consumer<Optional<ByteBuffer>> done) {
-    node.requestBroker(to, request, deadlineMs, caller, done);
+  public BrokerRequests requests() {
+    return node.requests();
   }
 }

@@ -3,6 +3,7 @@ package io.dure.controller;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.metadata.ConfigResource;
+import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.QuotaEntity;
 import io.dure.security.Acl;
@@ -238,11 +239,4 @@ public sealed interface Command {
    */
   record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
       implements Command {}
-
-  /** What happens to a join token. The order is part of the protocol between nodes. */
-  enum JoinTokenEvent {
-    CREATE,
-    USE,
-    REVOKE
-  }
 }

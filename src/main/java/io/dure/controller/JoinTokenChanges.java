@@ -2,6 +2,7 @@ package io.dure.controller;
 
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
+import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.SecurityLevel;
@@ -33,7 +34,7 @@ final class JoinTokenChanges {
   CommandResult change(Command.ChangeJoinToken command) {
     Optional<JoinTokenImage> known = context.image().joinTokens().get(command.token().id());
     JoinTokenImage token = known.orElse(command.token());
-    boolean isUse = command.event() == Command.JoinTokenEvent.USE;
+    boolean isUse = command.event() == JoinTokenEvent.USE;
     if (isUse && token.revoked()) {
       return refused("was revoked");
     }

@@ -1,5 +1,6 @@
 package io.dure.group;
 
+import io.dure.codec.Blob;
 import io.dure.group.consumer.ClassicMemberMetadata;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
@@ -13,7 +14,6 @@ import io.dure.group.consumer.MemberSubscription;
 import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.RecordSink;
 import io.dure.group.consumer.TargetAssignments;
-import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;

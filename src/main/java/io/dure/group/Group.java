@@ -1,9 +1,9 @@
 package io.dure.group;
 
 import io.dure.base.HeapSize;
+import io.dure.codec.Blob;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerRecord;
-import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.Collection;

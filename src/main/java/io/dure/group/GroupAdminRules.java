@@ -1,7 +1,7 @@
 package io.dure.group;
 
+import io.dure.codec.Blob;
 import io.dure.group.consumer.ConsumerProtocol;
-import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.dure.group;
 
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerMember;
 import io.dure.group.consumer.HeartbeatResponse;
 import io.dure.group.consumer.PartitionSet;
 import io.dure.group.consumer.Topics;
-import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dure.group;
 
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
 import io.dure.group.consumer.HeartbeatRequest;
-import io.dure.wire.Blob;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.dure.group;
 
+import io.dure.codec.Blob;
 import io.dure.group.consumer.ConsumerRecord;
-import io.dure.wire.Blob;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.dure.group;
 
+import io.dure.codec.Blob;
+import io.dure.codec.FieldWriter;
 import io.dure.group.consumer.ConsumerGroup;
-import io.dure.wire.Blob;
-import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.Map;
@@ -70,10 +70,10 @@ final class JoinGroupRules {
   }
 
   private WireError malformed(GroupCommand.Join join) {
-    if (join.groupId().isEmpty() || !RecordWriter.fits(join.groupId())) {
+    if (join.groupId().isEmpty() || !FieldWriter.fits(join.groupId())) {
       return WireError.INVALID_GROUP_ID;
     }
-    if (!texts(join).allMatch(RecordWriter::fits)) {
+    if (!texts(join).allMatch(FieldWriter::fits)) {
       return WireError.INVALID_REQUEST;
     }
     if (join.sessionTimeoutMs() < settings.minSessionMs()

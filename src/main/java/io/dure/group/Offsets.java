@@ -1,11 +1,11 @@
 package io.dure.group;
 
 import io.dure.base.TopicId;
+import io.dure.codec.FieldWriter;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,7 +91,7 @@ final class Offsets {
 
   private boolean isTooLong(GroupCommand.OffsetToCommit offset) {
     return offset.metadata().length() > settings.maxOffsetMetadataChars()
-        || !RecordWriter.fits(offset.metadata());
+        || !FieldWriter.fits(offset.metadata());
   }
 
   /** Returns why there is no memory for the offsets of a request; NONE if there is. */
@@ -191,7 +191,7 @@ final class Offsets {
    * group by its commit: a consumer that assigns partitions to itself, or an administrator.
    */
   private WireError refusalOfNew(String groupId, int generation, WireError unknown) {
-    if (!RecordWriter.fits(groupId)) {
+    if (!FieldWriter.fits(groupId)) {
       return WireError.INVALID_GROUP_ID;
     }
     if (generation >= 0) {

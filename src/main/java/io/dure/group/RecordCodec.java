@@ -1,11 +1,11 @@
 package io.dure.group;
 
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import io.dure.group.consumer.ConsumerCodec;
-import io.dure.wire.Blob;
-import io.dure.wire.MalformedRecord;
-import io.dure.wire.RecordReader;
-import io.dure.wire.RecordWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ public final class RecordCodec {
 
   /** Decodes a record; empty if it is of another kind, such as a share group's. */
   public static Optional<GroupRecord> decode(byte[] key, Optional<byte[]> value) {
-    var in = new RecordReader(key);
+    var in = new FieldReader(key);
     return switch (in.int16()) {
       case OFFSET_KEY_OLD, OFFSET_KEY ->
           Optional.of(offsetRecord(in.string(), in.string(), in.int32(), value));
@@ -79,7 +79,7 @@ public final class RecordCodec {
   }
 
   private static byte[] offsetKey(String groupId, String topic, int partition) {
-    return new RecordWriter()
+    return new FieldWriter()
         .int16(OFFSET_KEY)
         .string(groupId)
         .string(topic)
@@ -88,12 +88,12 @@ public final class RecordCodec {
   }
 
   private static byte[] groupKey(String groupId) {
-    return new RecordWriter().int16(GROUP_KEY).string(groupId).toArray();
+    return new FieldWriter().int16(GROUP_KEY).string(groupId).toArray();
   }
 
   private static byte[] offsetValue(StoredOffset o) {
     if (o.expireMs() >= 0) {
-      return new RecordWriter()
+      return new FieldWriter()
           .int16(1)
           .int64(o.offset())
           .string(o.metadata())
@@ -102,7 +102,7 @@ public final class RecordCodec {
           .toArray();
     }
     if (o.topicId().equals(TopicId.ZERO)) {
-      return new RecordWriter()
+      return new FieldWriter()
           .int16(3)
           .int64(o.offset())
           .int32(o.leaderEpoch())
@@ -110,7 +110,7 @@ public final class RecordCodec {
           .int64(o.commitMs())
           .toArray();
     }
-    return new RecordWriter()
+    return new FieldWriter()
         .int16(4)
         .int64(o.offset())
         .int32(o.leaderEpoch())
@@ -128,7 +128,7 @@ public final class RecordCodec {
     if (value.isEmpty()) {
       return new GroupRecord.OffsetForgotten(groupId, topic, partition);
     }
-    var in = new RecordReader(value.get());
+    var in = new FieldReader(value.get());
     int version = known(in.int16());
     long offset = in.int64();
     int leaderEpoch = version >= 3 ? in.int32() : -1;
@@ -144,8 +144,8 @@ public final class RecordCodec {
   }
 
   private static byte[] groupValue(GroupRecord.GroupStored g) {
-    RecordWriter out =
-        new RecordWriter()
+    FieldWriter out =
+        new FieldWriter()
             .int16(3)
             .string(g.protocolType())
             .int32(g.generation())
@@ -170,7 +170,7 @@ public final class RecordCodec {
     if (value.isEmpty()) {
       return new GroupRecord.GroupForgotten(groupId);
     }
-    var in = new RecordReader(value.get());
+    var in = new FieldReader(value.get());
     int version = known(in.int16());
     boolean compact = version >= COMPACT_FROM;
     String protocolType = compact ? in.compactString() : in.string();
@@ -187,7 +187,7 @@ public final class RecordCodec {
         groupId, protocolType, generation, protocol, leader, settledMs, members);
   }
 
-  private static GroupRecord.StoredMember member(RecordReader in, int version) {
+  private static GroupRecord.StoredMember member(FieldReader in, int version) {
     boolean compact = version >= COMPACT_FROM;
     String memberId = compact ? in.compactString() : in.string();
     Optional<String> instanceId =
@@ -214,7 +214,7 @@ public final class RecordCodec {
   }
 
   /** Reads a section of tagged fields. Only the topic id, tag 0, is known; others are skipped. */
-  private static TopicId tag0(RecordReader in) {
+  private static TopicId tag0(FieldReader in) {
     TopicId id = TopicId.ZERO;
     int count = in.varint();
     for (int i = 0; i < count; i++) {
@@ -231,7 +231,7 @@ public final class RecordCodec {
 
   private static int known(short version) {
     if (version < 0 || version > 4) {
-      throw new MalformedRecord("value version " + version + " is not within 0 to 4");
+      throw new MalformedData("value version " + version + " is not within 0 to 4");
     }
     return version;
   }

@@ -1,8 +1,8 @@
 package io.dure.group;
 
-import io.dure.wire.Blob;
-import io.dure.wire.MalformedRecord;
-import io.dure.wire.RecordReader;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldReader;
+import io.dure.codec.MalformedData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class Subscription {
    */
   static Optional<List<String>> topics(Blob metadata) {
     try {
-      var in = new RecordReader(metadata.raw());
+      var in = new FieldReader(metadata.raw());
       in.int16();
       int count = in.int32();
       var topics = new ArrayList<String>();
@@ -30,7 +30,7 @@ final class Subscription {
         topics.add(in.string());
       }
       return Optional.of(topics);
-    } catch (MalformedRecord _) {
+    } catch (MalformedData _) {
       return Optional.empty();
     }
   }

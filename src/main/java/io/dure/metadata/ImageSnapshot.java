@@ -1,5 +1,8 @@
 package io.dure.metadata;
 
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,10 +23,12 @@ public final class ImageSnapshot {
 
   public static byte[] write(ClusterImage image) {
     List<MetadataRecord> records = image.toRecords();
-    MetadataBytes.Writer body =
-        new MetadataBytes.Writer().number(image.endOffset()).number(records.size());
-    records.forEach(record -> body.bytes(MetadataCodec.encode(record)));
-    byte[] bodyBytes = body.finish();
+    FieldWriter body = new FieldWriter().varlong(image.endOffset()).varlong(records.size());
+    for (MetadataRecord record : records) {
+      byte[] encoded = MetadataCodec.encode(record);
+      body.varint(encoded.length).raw(encoded);
+    }
+    byte[] bodyBytes = body.toArray();
     ByteBuffer all = ByteBuffer.allocate(HEAD_BYTES + bodyBytes.length + CRC_BYTES);
     all.putInt(MAGIC).put(VERSION).putInt(bodyBytes.length).put(bodyBytes);
     return all.putInt(crc(all.array(), all.position())).array();
@@ -53,14 +58,21 @@ public final class ImageSnapshot {
               + version
               + " is unknown here; this node runs an older version of the program than wrote it");
     }
-    MetadataBytes.Reader in = new MetadataBytes.Reader(all.slice(HEAD_BYTES, length));
-    long endOffset = in.number();
+    try {
+      return readBody(new FieldReader(all.slice(HEAD_BYTES, length)));
+    } catch (MalformedData e) {
+      throw new MetadataFormatException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ClusterImage readBody(FieldReader in) {
+    long endOffset = in.varlong();
     int count = in.count();
     List<MetadataRecord> records = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      records.add(MetadataCodec.decode(ByteBuffer.wrap(in.bytes())));
+      records.add(MetadataCodec.decode(in.slice(in.count())));
     }
-    in.finish();
+    in.requireEnd();
     return ClusterImage.EMPTY.apply(records, endOffset);
   }
 

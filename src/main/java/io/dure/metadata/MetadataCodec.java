@@ -6,6 +6,9 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,129 +68,126 @@ public final class MetadataCodec {
 
   public static byte[] encode(MetadataRecord record) {
     return switch (record) {
-      case MetadataRecord.ClusterFormed r -> start(CLUSTER_FORMED).uuid(r.clusterId()).finish();
-      case MetadataRecord.BrokerRegistered r -> registration(r).finish();
+      case MetadataRecord.ClusterFormed r -> start(CLUSTER_FORMED).uuid(r.clusterId()).toArray();
+      case MetadataRecord.BrokerRegistered r -> registration(r).toArray();
       case MetadataRecord.BrokerFenced r ->
-          start(BROKER_FENCED).number(r.node().value()).number(r.incarnation().value()).finish();
+          start(BROKER_FENCED).varlong(r.node().value()).varlong(r.incarnation().value()).toArray();
       case MetadataRecord.BrokerUnfenced r ->
-          start(BROKER_UNFENCED).number(r.node().value()).number(r.incarnation().value()).finish();
+          start(BROKER_UNFENCED)
+              .varlong(r.node().value())
+              .varlong(r.incarnation().value())
+              .toArray();
       case MetadataRecord.BrokerRemoved r ->
-          start(BROKER_REMOVED).number(r.node().value()).finish();
-      case MetadataRecord.VotersChanged r -> nodes(start(VOTERS_CHANGED), r.voters()).finish();
+          start(BROKER_REMOVED).varlong(r.node().value()).toArray();
+      case MetadataRecord.VotersChanged r -> nodes(start(VOTERS_CHANGED), r.voters()).toArray();
       case MetadataRecord.TopicCreated r ->
-          start(TOPIC_CREATED)
-              .uuid(r.topic().value())
-              .text(r.name())
-              .byteValue(r.internal() ? 1 : 0)
-              .finish();
-      case MetadataRecord.TopicDeleted r -> start(TOPIC_DELETED).uuid(r.topic().value()).finish();
+          start(TOPIC_CREATED).uuid(r.topic().value()).text(r.name()).bool(r.internal()).toArray();
+      case MetadataRecord.TopicDeleted r -> start(TOPIC_DELETED).uuid(r.topic().value()).toArray();
       case MetadataRecord.PartitionCreated r ->
-          nodes(partition(PARTITION_CREATED, r.partition()), r.replicas()).finish();
-      case MetadataRecord.LeaderAppointed r -> appointment(r).finish();
+          nodes(partition(PARTITION_CREATED, r.partition()), r.replicas()).toArray();
+      case MetadataRecord.LeaderAppointed r -> appointment(r).toArray();
       case MetadataRecord.EpochOpened r ->
-          partition(EPOCH_OPENED, r.partition()).number(r.epoch()).finish();
+          partition(EPOCH_OPENED, r.partition()).varlong(r.epoch()).toArray();
       case MetadataRecord.TargetSet r ->
-          nodes(partition(TARGET_SET, r.partition()), r.replicas()).finish();
+          nodes(partition(TARGET_SET, r.partition()), r.replicas()).toArray();
       case MetadataRecord.PlacedByHand r ->
-          partition(PLACED_BY_HAND, r.partition()).byteValue(r.byHand() ? 1 : 0).finish();
+          partition(PLACED_BY_HAND, r.partition()).bool(r.byHand()).toArray();
       case MetadataRecord.CopiesByDefault r ->
-          start(COPIES_BY_DEFAULT)
-              .uuid(r.topic().value())
-              .byteValue(r.byDefault() ? 1 : 0)
-              .finish();
+          start(COPIES_BY_DEFAULT).uuid(r.topic().value()).bool(r.byDefault()).toArray();
       case MetadataRecord.ReplicationFactorRequested r ->
-          partition(COPIES_ASKED, r.partition()).number(r.copies()).finish();
+          partition(COPIES_ASKED, r.partition()).varlong(r.copies()).toArray();
       case MetadataRecord.LeaderLost r ->
-          partition(LEADER_LOST, r.partition()).number(r.epoch()).finish();
+          partition(LEADER_LOST, r.partition()).varlong(r.epoch()).toArray();
       case MetadataRecord.InSyncChanged r ->
           nodes(
-                  partition(IN_STEP_CHANGED, r.partition()).number(r.epoch()),
+                  partition(IN_STEP_CHANGED, r.partition()).varlong(r.epoch()),
                   r.inSync().stream().sorted().toList())
-              .finish();
+              .toArray();
       case MetadataRecord.TopicConfigured r ->
           start(TOPIC_CONFIGURED)
               .uuid(r.topic().value())
               .text(r.key())
               .optionalText(r.value())
-              .finish();
+              .toArray();
       case MetadataRecord.ProducerIdsAllocated r ->
-          start(PRODUCER_IDS_ALLOCATED).number(r.end()).finish();
+          start(PRODUCER_IDS_ALLOCATED).varlong(r.end()).toArray();
       case MetadataRecord.ConfigChanged r ->
           start(CONFIG_CHANGED)
-              .number(r.resource().kind().code())
+              .varlong(r.resource().kind().code())
               .text(r.resource().name())
               .text(r.key())
               .optionalText(r.value())
-              .finish();
+              .toArray();
       case MetadataRecord.FeatureLevelSet r ->
-          start(FEATURE_LEVEL_SET).text(r.feature()).number(r.level()).finish();
+          start(FEATURE_LEVEL_SET).text(r.feature()).varlong(r.level()).toArray();
       case MetadataRecord.AclCreated r ->
-          SecurityFields.write(start(ACL_CREATED), r.acl()).finish();
+          SecurityFields.write(start(ACL_CREATED), r.acl()).toArray();
       case MetadataRecord.AclDeleted r ->
-          SecurityFields.write(start(ACL_DELETED), r.acl()).finish();
+          SecurityFields.write(start(ACL_DELETED), r.acl()).toArray();
       case MetadataRecord.ScramCredentialChanged r ->
-          SecurityFields.write(start(SCRAM_CREDENTIAL_CHANGED), r).finish();
-      case MetadataRecord.QuotaChanged r -> SecurityFields.write(start(QUOTA_CHANGED), r).finish();
+          SecurityFields.write(start(SCRAM_CREDENTIAL_CHANGED), r).toArray();
+      case MetadataRecord.QuotaChanged r -> SecurityFields.write(start(QUOTA_CHANGED), r).toArray();
       case MetadataRecord.JoinTokenChanged r ->
-          SecurityFields.write(start(JOIN_TOKEN_CHANGED), r.token()).finish();
-      case MetadataRecord.JoinTokenRemoved r -> start(JOIN_TOKEN_REMOVED).text(r.id()).finish();
+          SecurityFields.write(start(JOIN_TOKEN_CHANGED), r.token()).toArray();
+      case MetadataRecord.JoinTokenRemoved r -> start(JOIN_TOKEN_REMOVED).text(r.id()).toArray();
     };
   }
 
-  private static MetadataBytes.Writer registration(MetadataRecord.BrokerRegistered r) {
+  private static FieldWriter registration(MetadataRecord.BrokerRegistered r) {
     int version = r.features().isEmpty() ? VERSION : WITH_FEATURES;
-    MetadataBytes.Writer out =
+    FieldWriter out =
         start(BROKER_REGISTERED, version)
-            .number(r.node().value())
+            .varlong(r.node().value())
             .uuid(r.process())
-            .number(r.incarnation().value())
+            .varlong(r.incarnation().value())
             .text(r.endpoint().host())
-            .number(r.endpoint().port())
+            .varlong(r.endpoint().port())
             .optionalText(r.rack());
     if (version >= WITH_FEATURES) {
-      out.number(r.features().size());
-      r.features().forEach(each -> out.text(each.feature()).number(each.min()).number(each.max()));
+      out.varlong(r.features().size());
+      r.features()
+          .forEach(each -> out.text(each.feature()).varlong(each.min()).varlong(each.max()));
     }
     return out;
   }
 
-  private static MetadataBytes.Writer appointment(MetadataRecord.LeaderAppointed r) {
+  private static FieldWriter appointment(MetadataRecord.LeaderAppointed r) {
     int version = VERSION;
     if (r.logStart() > 0) {
       version = WITH_LOG_START;
     } else if (!r.replicas().isEmpty()) {
       version = WITH_VOTING_SET;
     }
-    MetadataBytes.Writer out =
+    FieldWriter out =
         partition(start(LEADER_APPOINTED, version), r.partition())
-            .number(r.epoch())
-            .number(r.leader().value())
-            .number(r.incarnation().value());
+            .varlong(r.epoch())
+            .varlong(r.leader().value())
+            .varlong(r.incarnation().value());
     if (version >= WITH_VOTING_SET) {
-      nodes(out, r.replicas()).number(r.commitQuorum());
+      nodes(out, r.replicas()).varlong(r.commitQuorum());
     }
-    return version >= WITH_LOG_START ? out.number(r.logStart()) : out;
+    return version >= WITH_LOG_START ? out.varlong(r.logStart()) : out;
   }
 
-  private static MetadataBytes.Writer start(int kind) {
+  private static FieldWriter start(int kind) {
     return start(kind, VERSION);
   }
 
-  private static MetadataBytes.Writer start(int kind, int version) {
-    return new MetadataBytes.Writer().byteValue(kind).byteValue(version);
+  private static FieldWriter start(int kind, int version) {
+    return new FieldWriter().int8(kind).int8(version);
   }
 
-  private static MetadataBytes.Writer partition(int kind, PartitionId id) {
+  private static FieldWriter partition(int kind, PartitionId id) {
     return partition(start(kind), id);
   }
 
-  private static MetadataBytes.Writer partition(MetadataBytes.Writer out, PartitionId id) {
-    return out.uuid(id.topic().value()).number(id.index());
+  private static FieldWriter partition(FieldWriter out, PartitionId id) {
+    return out.uuid(id.topic().value()).varlong(id.index());
   }
 
-  private static MetadataBytes.Writer nodes(MetadataBytes.Writer out, Collection<NodeId> nodes) {
-    out.number(nodes.size());
-    nodes.forEach(node -> out.number(node.value()));
+  private static FieldWriter nodes(FieldWriter out, Collection<NodeId> nodes) {
+    out.varlong(nodes.size());
+    nodes.forEach(node -> out.varlong(node.value()));
     return out;
   }
 
@@ -196,14 +196,21 @@ public final class MetadataCodec {
    * does not move.
    */
   public static MetadataRecord decode(ByteBuffer bytes) {
-    MetadataBytes.Reader in = new MetadataBytes.Reader(bytes);
-    int kind = in.byteValue();
-    int version = in.byteValue();
-    if (version < 0 || version > newestOf(kind)) {
+    try {
+      return decode(new FieldReader(bytes));
+    } catch (MalformedData e) {
+      throw new MetadataFormatException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static MetadataRecord decode(FieldReader in) {
+    int kind = in.uint8();
+    int version = in.uint8();
+    if (version > newestOf(kind)) {
       throw unknown(kind, version);
     }
     MetadataRecord record = read(kind, version, in);
-    in.finish();
+    in.requireEnd();
     return record;
   }
 
@@ -225,39 +232,40 @@ public final class MetadataCodec {
     return bytes.hasRemaining() && bytes.get(bytes.position()) == BROKER_REGISTERED;
   }
 
-  private static MetadataRecord read(int kind, int version, MetadataBytes.Reader in) {
+  private static MetadataRecord read(int kind, int version, FieldReader in) {
     return switch (kind) {
       case CLUSTER_FORMED -> new MetadataRecord.ClusterFormed(in.uuid());
       case BROKER_REGISTERED -> readRegistration(version, in);
-      case BROKER_FENCED -> new MetadataRecord.BrokerFenced(node(in), new Incarnation(in.number()));
+      case BROKER_FENCED ->
+          new MetadataRecord.BrokerFenced(node(in), new Incarnation(in.varlong()));
       case BROKER_UNFENCED ->
-          new MetadataRecord.BrokerUnfenced(node(in), new Incarnation(in.number()));
+          new MetadataRecord.BrokerUnfenced(node(in), new Incarnation(in.varlong()));
       case BROKER_REMOVED -> new MetadataRecord.BrokerRemoved(node(in));
       case TOPIC_CREATED ->
-          new MetadataRecord.TopicCreated(new TopicId(in.uuid()), in.text(), in.byteValue() != 0);
+          new MetadataRecord.TopicCreated(new TopicId(in.uuid()), in.text(), in.bool());
       case TOPIC_DELETED -> new MetadataRecord.TopicDeleted(new TopicId(in.uuid()));
       case PARTITION_CREATED -> new MetadataRecord.PartitionCreated(partition(in), nodes(in));
       case LEADER_APPOINTED -> readAppointment(version, in);
-      case EPOCH_OPENED -> new MetadataRecord.EpochOpened(partition(in), in.intNumber());
+      case EPOCH_OPENED -> new MetadataRecord.EpochOpened(partition(in), in.varlongAsInt());
       case TARGET_SET -> new MetadataRecord.TargetSet(partition(in), nodes(in));
-      case PLACED_BY_HAND -> new MetadataRecord.PlacedByHand(partition(in), in.byteValue() != 0);
+      case PLACED_BY_HAND -> new MetadataRecord.PlacedByHand(partition(in), in.bool());
       case COPIES_BY_DEFAULT ->
-          new MetadataRecord.CopiesByDefault(new TopicId(in.uuid()), in.byteValue() != 0);
+          new MetadataRecord.CopiesByDefault(new TopicId(in.uuid()), in.bool());
       case COPIES_ASKED ->
-          new MetadataRecord.ReplicationFactorRequested(partition(in), in.intNumber());
+          new MetadataRecord.ReplicationFactorRequested(partition(in), in.varlongAsInt());
       case VOTERS_CHANGED -> new MetadataRecord.VotersChanged(nodes(in));
-      case LEADER_LOST -> new MetadataRecord.LeaderLost(partition(in), in.intNumber());
+      case LEADER_LOST -> new MetadataRecord.LeaderLost(partition(in), in.varlongAsInt());
       case IN_STEP_CHANGED ->
-          new MetadataRecord.InSyncChanged(partition(in), in.intNumber(), Set.copyOf(nodes(in)));
+          new MetadataRecord.InSyncChanged(partition(in), in.varlongAsInt(), Set.copyOf(nodes(in)));
       case TOPIC_CONFIGURED ->
           new MetadataRecord.TopicConfigured(new TopicId(in.uuid()), in.text(), in.optionalText());
-      case PRODUCER_IDS_ALLOCATED -> new MetadataRecord.ProducerIdsAllocated(in.number());
+      case PRODUCER_IDS_ALLOCATED -> new MetadataRecord.ProducerIdsAllocated(in.varlong());
       case CONFIG_CHANGED ->
           new MetadataRecord.ConfigChanged(
-              new ConfigResource(resourceKind(in.intNumber()), in.text()),
+              new ConfigResource(resourceKind(in.varlongAsInt()), in.text()),
               in.text(),
               in.optionalText());
-      case FEATURE_LEVEL_SET -> new MetadataRecord.FeatureLevelSet(in.text(), in.intNumber());
+      case FEATURE_LEVEL_SET -> new MetadataRecord.FeatureLevelSet(in.text(), in.varlongAsInt());
       case ACL_CREATED -> new MetadataRecord.AclCreated(SecurityFields.acl(in));
       case ACL_DELETED -> new MetadataRecord.AclDeleted(SecurityFields.acl(in));
       case SCRAM_CREDENTIAL_CHANGED -> SecurityFields.credential(in);
@@ -268,38 +276,38 @@ public final class MetadataCodec {
     };
   }
 
-  private static MetadataRecord readAppointment(int version, MetadataBytes.Reader in) {
+  private static MetadataRecord readAppointment(int version, FieldReader in) {
     PartitionId partition = partition(in);
-    int epoch = in.intNumber();
+    int epoch = in.varlongAsInt();
     NodeId leader = node(in);
-    Incarnation incarnation = new Incarnation(in.number());
+    Incarnation incarnation = new Incarnation(in.varlong());
     if (version < WITH_VOTING_SET) {
       return new MetadataRecord.LeaderAppointed(partition, epoch, leader, incarnation);
     }
     List<NodeId> replicas = nodes(in);
-    int commitQuorum = in.intNumber();
-    long logStart = version < WITH_LOG_START ? 0 : in.number();
+    int commitQuorum = in.varlongAsInt();
+    long logStart = version < WITH_LOG_START ? 0 : in.varlong();
     return new MetadataRecord.LeaderAppointed(
         partition, epoch, leader, incarnation, replicas, commitQuorum, logStart);
   }
 
-  private static MetadataRecord readRegistration(int version, MetadataBytes.Reader in) {
+  private static MetadataRecord readRegistration(int version, FieldReader in) {
     NodeId node = node(in);
     UUID process = in.uuid();
-    Incarnation incarnation = new Incarnation(in.number());
+    Incarnation incarnation = new Incarnation(in.varlong());
     String host = in.text();
-    int port = in.intNumber();
+    int port = in.varlongAsInt();
     Optional<String> rack = in.optionalText();
     List<FeatureRange> features = version < WITH_FEATURES ? List.of() : features(in);
     return new MetadataRecord.BrokerRegistered(
         node, process, incarnation, new Endpoint(host, port), rack, features);
   }
 
-  private static List<FeatureRange> features(MetadataBytes.Reader in) {
+  private static List<FeatureRange> features(FieldReader in) {
     int count = in.count();
     List<FeatureRange> features = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      features.add(new FeatureRange(in.text(), in.intNumber(), in.intNumber()));
+      features.add(new FeatureRange(in.text(), in.varlongAsInt(), in.varlongAsInt()));
     }
     return features;
   }
@@ -314,15 +322,15 @@ public final class MetadataCodec {
         "settings of a kind of resource (" + code + ") that is unknown here");
   }
 
-  private static NodeId node(MetadataBytes.Reader in) {
-    return NodeId.of(in.intNumber());
+  private static NodeId node(FieldReader in) {
+    return NodeId.of(in.varlongAsInt());
   }
 
-  private static PartitionId partition(MetadataBytes.Reader in) {
-    return new PartitionId(new TopicId(in.uuid()), in.intNumber());
+  private static PartitionId partition(FieldReader in) {
+    return new PartitionId(new TopicId(in.uuid()), in.varlongAsInt());
   }
 
-  private static List<NodeId> nodes(MetadataBytes.Reader in) {
+  private static List<NodeId> nodes(FieldReader in) {
     int count = in.count();
     List<NodeId> nodes = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

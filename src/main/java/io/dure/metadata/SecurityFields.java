@@ -1,5 +1,7 @@
 package io.dure.metadata;
 
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -18,24 +20,24 @@ import java.util.Optional;
 final class SecurityFields {
   private SecurityFields() {}
 
-  static MetadataBytes.Writer write(MetadataBytes.Writer out, Acl acl) {
-    return out.number(acl.resource().type().code())
-        .number(acl.resource().patternType().code())
+  static FieldWriter write(FieldWriter out, Acl acl) {
+    return out.varlong(acl.resource().type().code())
+        .varlong(acl.resource().patternType().code())
         .text(acl.resource().name())
         .text(acl.principal())
         .text(acl.host())
-        .number(acl.operation().code())
-        .number(acl.permission().code());
+        .varlong(acl.operation().code())
+        .varlong(acl.permission().code());
   }
 
-  static Acl acl(MetadataBytes.Reader in) {
-    int type = in.intNumber();
-    int patternType = in.intNumber();
+  static Acl acl(FieldReader in) {
+    int type = in.varlongAsInt();
+    int patternType = in.varlongAsInt();
     String name = in.text();
     String principal = in.text();
     String host = in.text();
-    int operation = in.intNumber();
-    int permission = in.intNumber();
+    int operation = in.varlongAsInt();
+    int permission = in.varlongAsInt();
     return new Acl(
         new ResourcePattern(
             known(ResourceType.find(type), "type of resource", type),
@@ -47,63 +49,62 @@ final class SecurityFields {
         known(PermissionType.find(permission), "permission", permission));
   }
 
-  static MetadataBytes.Writer write(
-      MetadataBytes.Writer out, MetadataRecord.ScramCredentialChanged r) {
-    out.text(r.user()).number(r.mechanism().code()).byteValue(r.credential().isPresent() ? 1 : 0);
+  static FieldWriter write(FieldWriter out, MetadataRecord.ScramCredentialChanged r) {
+    out.text(r.user()).varlong(r.mechanism().code()).bool(r.credential().isPresent());
     r.credential()
         .ifPresent(credential ->
             out.text(credential.salt())
                 .text(credential.storedKey())
                 .text(credential.serverKey())
-                .number(credential.iterations()));
+                .varlong(credential.iterations()));
     return out;
   }
 
-  static MetadataRecord.ScramCredentialChanged credential(MetadataBytes.Reader in) {
+  static MetadataRecord.ScramCredentialChanged credential(FieldReader in) {
     String user = in.text();
-    int mechanism = in.intNumber();
+    int mechanism = in.varlongAsInt();
     Optional<ScramCredential> credential =
-        in.byteValue() == 0
+        !in.bool()
             ? Optional.empty()
-            : Optional.of(new ScramCredential(in.text(), in.text(), in.text(), in.intNumber()));
+            : Optional.of(new ScramCredential(in.text(), in.text(), in.text(), in.varlongAsInt()));
     return new MetadataRecord.ScramCredentialChanged(
         user, known(ScramMechanism.find(mechanism), "SCRAM mechanism", mechanism), credential);
   }
 
-  static MetadataBytes.Writer write(MetadataBytes.Writer out, MetadataRecord.QuotaChanged r) {
-    out.number(r.entity().parts().size());
-    r.entity().parts().forEach(part -> out.number(part.kind().code()).optionalText(part.name()));
-    out.text(r.key()).byteValue(r.value().isPresent() ? 1 : 0);
-    r.value().ifPresent(out::real);
+  static FieldWriter write(FieldWriter out, MetadataRecord.QuotaChanged r) {
+    out.varlong(r.entity().parts().size());
+    r.entity().parts().forEach(part -> out.varlong(part.kind().code()).optionalText(part.name()));
+    out.text(r.key()).bool(r.value().isPresent());
+    r.value().ifPresent(out::float64);
     return out;
   }
 
-  static MetadataRecord.QuotaChanged quota(MetadataBytes.Reader in) {
+  static MetadataRecord.QuotaChanged quota(FieldReader in) {
     int count = in.count();
     List<QuotaEntity.Part> parts = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      int kind = in.intNumber();
+      int kind = in.varlongAsInt();
       parts.add(
           new QuotaEntity.Part(
               known(QuotaEntity.Kind.find(kind), "kind of client", kind), in.optionalText()));
     }
     String key = in.text();
-    Optional<Double> value = in.byteValue() == 0 ? Optional.empty() : Optional.of(in.real());
+    Optional<Double> value = !in.bool() ? Optional.empty() : Optional.of(in.float64());
     return new MetadataRecord.QuotaChanged(new QuotaEntity(parts), key, value);
   }
 
-  static MetadataBytes.Writer write(MetadataBytes.Writer out, JoinTokenImage token) {
+  static FieldWriter write(FieldWriter out, JoinTokenImage token) {
     return out.text(token.id())
-        .number(token.endMs())
-        .number(token.maxUses())
-        .number(token.uses())
-        .byteValue(token.revoked() ? 1 : 0)
+        .varlong(token.endMs())
+        .varlong(token.maxUses())
+        .varlong(token.uses())
+        .bool(token.revoked())
         .text(token.creator());
   }
 
-  static JoinTokenImage joinToken(MetadataBytes.Reader in) {
+  static JoinTokenImage joinToken(FieldReader in) {
     return new JoinTokenImage(
-        in.text(), in.number(), in.intNumber(), in.intNumber(), in.byteValue() != 0, in.text());
+        in.text(), in.varlong(), in.varlongAsInt(), in.varlongAsInt(), in.bool(), in.text());
   }
 
   private static <T> T known(Optional<T> found, String what, int code) {

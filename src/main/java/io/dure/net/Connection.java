@@ -1,7 +1,6 @@
 package io.dure.net;
 
 import io.dure.base.Endpoint;
-import io.dure.base.NodeId;
 import io.dure.net.login.Session;
 import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
@@ -60,7 +59,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
   private final boolean reserved;
 
   /** The broker at the other end; empty for a client. */
-  private Optional<NodeId> peer = Optional.empty();
+  private Optional<PeerHello> peer = Optional.empty();
 
   /** Written by the connection's loop, read by all. */
   private volatile long lastTrafficMs;
@@ -437,7 +436,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     PeerHello.Answer answer = inbound.peers().onHello(hello, this);
     answerHello(correlationId, answer);
     if (answer instanceof PeerHello.Answer.Welcome) {
-      peer = Optional.of(hello.node());
+      peer = Optional.of(hello);
       watchBrokerCertificate();
       sockets.traffic().connected(-1);
       frames.limit(
@@ -485,10 +484,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
     }
   }
 
-  private void onPeerFrame(NodeId from, ByteBuffer frame) {
+  private void onPeerFrame(PeerHello from, ByteBuffer frame) {
     frames.free(frame);
     if (!inbound.peers().onFrame(from, this, frame)) {
-      close("node " + from.value() + " sent a frame that makes no sense");
+      close("node " + from.node().value() + " sent a malformed frame");
     }
   }
 
@@ -607,7 +606,7 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
       log.debug("closing the socket of {}", remote, e);
     }
     requests.close();
-    peer.ifPresent(from -> inbound.peers().onClosed(from, this));
+    peer.ifPresent(from -> inbound.peers().onClosed(from.node(), this));
   }
 
   /** What the login of this connection may do with it. */

@@ -81,7 +81,7 @@ public final class ControllerListener {
     }
 
     @Override
-    public boolean onFrame(NodeId from, Connection connection, ByteBuffer frame) {
+    public boolean onFrame(PeerHello from, Connection connection, ByteBuffer frame) {
       return false;
     }
 

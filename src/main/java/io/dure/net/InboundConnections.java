@@ -36,7 +36,7 @@ final class InboundConnections {
     void onJoin(String token, String host, Consumer<JoinRequest.Answer> done);
 
     /** Takes a frame of a peer that was welcomed. Returns false if the frame is malformed. */
-    boolean onFrame(NodeId from, Connection connection, ByteBuffer frame);
+    boolean onFrame(PeerHello from, Connection connection, ByteBuffer frame);
 
     void onClosed(NodeId from, Connection connection);
   }

@@ -6,7 +6,8 @@ import io.dure.net.login.OutgoingLogin;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsTransport;
 import io.dure.net.tls.TrustWatch;
-import io.dure.runtime.peer.PeerDialect;
+import io.dure.runtime.peer.PeerCodec;
+import io.dure.runtime.peer.PeerProtocol;
 import io.dure.wire.PeerHello;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -50,6 +51,9 @@ final class PeerLink implements SocketLoop.Channel {
   interface Owner {
     PeerHello self();
 
+    /** The protocol for a peer; empty if there is no common version. */
+    Optional<PeerProtocol> negotiate(PeerHello peer);
+
     /**
      * Called when a peer has accepted the connection. Returns false if another link to it is open.
      */
@@ -87,7 +91,7 @@ final class PeerLink implements SocketLoop.Channel {
   private final Owner owner;
   private final PeerSendQueue unsent;
 
-  private volatile PeerDialect dialect = PeerDialect.WITHOUT_ASSURANCES;
+  private volatile PeerProtocol protocol = PeerCodec.INSTANCE;
   private State state = State.WAITING;
   private Optional<TransportLayer> transport = Optional.empty();
   private Optional<SocketChannel> socket = Optional.empty();
@@ -404,12 +408,17 @@ final class PeerLink implements SocketLoop.Channel {
       onRefusal(peer, objection.get());
       return;
     }
+    Optional<PeerProtocol> negotiated = owner.negotiate(peer);
+    if (negotiated.isEmpty()) {
+      onRefusal(peer, owner.self().versions().mismatch(peer.versions()));
+      return;
+    }
     boolean otherProcess = lastPeer.isPresent() && !lastPeer.get().process().equals(peer.process());
     if (otherProcess && goneIsUnreported) {
       owner.gone(lastPeer.get().node());
     }
     lastPeer = Optional.of(peer);
-    dialect = PeerDialect.of(peer.features());
+    protocol = negotiated.get();
     state = State.STREAMING;
     if (!owner.welcomed(this, peer)) {
       goneIsUnreported = false;
@@ -437,16 +446,16 @@ final class PeerLink implements SocketLoop.Channel {
 
   // ---- streaming
 
-  /** The dialect of the process that was connected last. Callable from any thread. */
-  PeerDialect dialect() {
-    return dialect;
+  /** The protocol of the process that was connected last. Callable from any thread. */
+  PeerProtocol protocol() {
+    return protocol;
   }
 
   /**
    * Queues a frame, on any thread; drops it if the queue is full, if no stream is open, or if the
-   * peer has meanwhile been replaced by a process of another dialect.
+   * peer has meanwhile been replaced by a process of another protocol.
    */
-  void offer(List<ByteBuffer> parts, long bytes, PeerDialect encodedFor) {
+  void offer(List<ByteBuffer> parts, long bytes, PeerProtocol encodedFor) {
     if (unsent.reserve(bytes)) {
       sockets.loop().run(() -> enqueue(parts, bytes, encodedFor));
     } else {
@@ -454,8 +463,8 @@ final class PeerLink implements SocketLoop.Channel {
     }
   }
 
-  private void enqueue(List<ByteBuffer> parts, long bytes, PeerDialect encodedFor) {
-    if (state == State.STREAMING && encodedFor == dialect) {
+  private void enqueue(List<ByteBuffer> parts, long bytes, PeerProtocol encodedFor) {
+    if (state == State.STREAMING && encodedFor.version() == protocol.version()) {
       unsent.add(parts);
     } else {
       unsent.giveBack(bytes);

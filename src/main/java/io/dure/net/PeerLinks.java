@@ -3,12 +3,12 @@ package io.dure.net;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.codec.MalformedData;
 import io.dure.runtime.loop.MemoryAccounts;
-import io.dure.runtime.peer.MalformedFrame;
 import io.dure.runtime.peer.Outbox;
-import io.dure.runtime.peer.PeerCodec;
-import io.dure.runtime.peer.PeerDialect;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.peer.PeerProtocol;
+import io.dure.runtime.peer.PeerProtocols;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.nio.ByteBuffer;
@@ -44,6 +44,7 @@ public final class PeerLinks implements Outbox {
   private final Map<Endpoint, PeerLink> links = new HashMap<>();
   private boolean closed;
 
+  private final PeerProtocols protocols = new PeerProtocols();
   private final IncomingStreams incoming = new IncomingStreams();
 
   /**
@@ -72,7 +73,7 @@ public final class PeerLinks implements Outbox {
   }
 
   private PeerHello introduction() {
-    return self.at(clock.wallMs());
+    return self.at(clock.wallMs()).offering(protocols.versions());
   }
 
   /** Sets the hello that this broker sends from now on. */
@@ -102,7 +103,9 @@ public final class PeerLinks implements Outbox {
   public void greetAnew() {
     sockets
         .loop()
-        .run(() -> List.copyOf(openLinks.values()).forEach(link -> link.close("greeting anew")));
+        .run(() ->
+            List.copyOf(openLinks.values())
+                .forEach(link -> link.close("the handshake is repeated")));
   }
 
   /** Exchanges hellos with the peer at {@code address}, even if a connection to it is open. */
@@ -110,7 +113,8 @@ public final class PeerLinks implements Outbox {
     sockets
         .loop()
         .run(() ->
-            Optional.ofNullable(links.get(address)).ifPresent(link -> link.close("greeting anew")));
+            Optional.ofNullable(links.get(address))
+                .ifPresent(link -> link.close("the handshake is repeated")));
     dial(address);
   }
 
@@ -136,31 +140,26 @@ public final class PeerLinks implements Outbox {
     if (link == null) {
       return;
     }
-    int from = 0;
-    while (from < messages.size()) {
-      int end = from + 1;
-      long bytes = PeerCodec.sizeBytes(messages.get(from));
-      while (end < messages.size()
-          && bytes + PeerCodec.sizeBytes(messages.get(end)) <= FRAME_BYTES) {
-        bytes += PeerCodec.sizeBytes(messages.get(end));
-        end++;
-      }
-      sendFrame(link, messages.subList(from, end));
-      from = end;
-    }
+    sendFrames(link, messages);
   }
 
-  private static void sendFrame(PeerLink link, List<PeerMessage> messages) {
-    PeerDialect dialect = link.dialect();
-    List<ByteBuffer> body = PeerCodec.encode(dialect.translate(messages));
-    int bytes = 0;
+  /** Sends the messages in one frame, or in several if it would be too large. */
+  private static void sendFrames(PeerLink link, List<PeerMessage> messages) {
+    PeerProtocol protocol = link.protocol();
+    List<ByteBuffer> body = protocol.encode(messages);
+    long bytes = 0;
     for (ByteBuffer part : body) {
       bytes += part.remaining();
     }
-    var frame = new ArrayList<ByteBuffer>(body.size() + 1);
-    frame.add(ByteBuffer.allocate(4).putInt(0, bytes));
-    frame.addAll(body);
-    link.offer(frame, bytes + 4L, dialect);
+    if (bytes > FRAME_BYTES && messages.size() > 1) {
+      sendFrames(link, messages.subList(0, messages.size() / 2));
+      sendFrames(link, messages.subList(messages.size() / 2, messages.size()));
+    } else if (bytes > 0) {
+      var frame = new ArrayList<ByteBuffer>(body.size() + 1);
+      frame.add(ByteBuffer.allocate(4).putInt(0, Math.toIntExact(bytes)));
+      frame.addAll(body);
+      link.offer(frame, bytes + 4, protocol);
+    }
   }
 
   /** Handles the connections that peers have opened. */
@@ -172,6 +171,7 @@ public final class PeerLinks implements Outbox {
       }
       Optional<String> objection =
           ClusterMembershipCheck.objection(self, hello)
+              .or(() -> findVersionMismatch(hello))
               .or(() -> findNodeIdConflict(hello))
               .or(() -> events.objection(hello));
       if (objection.isPresent()) {
@@ -199,6 +199,12 @@ public final class PeerLinks implements Outbox {
       events.join(token, host, done);
     }
 
+    private Optional<String> findVersionMismatch(PeerHello hello) {
+      return protocols.negotiate(hello.versions()).isPresent()
+          ? Optional.empty()
+          : Optional.of(protocols.versions().mismatch(hello.versions()));
+    }
+
     /**
      * Returns why a broker may not use its node id: another process has it, at another address, and
      * is connected. At the same address the broker was restarted.
@@ -213,12 +219,13 @@ public final class PeerLinks implements Outbox {
     }
 
     @Override
-    public boolean onFrame(NodeId from, Connection connection, ByteBuffer frame) {
+    public boolean onFrame(PeerHello peer, Connection connection, ByteBuffer frame) {
+      NodeId from = peer.node();
       incoming.onMessage(from, connection);
       List<PeerMessage> messages;
       try {
-        messages = PeerCodec.decode(frame);
-      } catch (MalformedFrame e) {
+        messages = protocols.negotiate(peer.versions()).orElseThrow().decode(frame);
+      } catch (MalformedData e) {
         log.error("node {} sent a malformed frame", from.value(), e);
         return false;
       }
@@ -239,6 +246,11 @@ public final class PeerLinks implements Outbox {
     @Override
     public PeerHello self() {
       return introduction();
+    }
+
+    @Override
+    public Optional<PeerProtocol> negotiate(PeerHello peer) {
+      return protocols.negotiate(peer.versions());
     }
 
     @Override

@@ -57,14 +57,14 @@ final class QuorumElection {
         && !context.awaitsPeers();
   }
 
-  /**
-   * Asks all voters for their epochs, by a pre-vote request that every release answers and that
-   * nobody can win: it is for epoch -1.
-   */
   private void requestVoterEpochs() {
     if (context.attempt.isTimeToAskAgain(context.nowMs())) {
       context.attempt.onVotesRequested(context.nowMs());
-      sendVoteRequests(-1, true, Set.of());
+      for (NodeId voter : context.voters()) {
+        if (!voter.equals(self)) {
+          context.send(voter, new QuorumMessage.EpochRequest());
+        }
+      }
     }
   }
 
@@ -143,6 +143,11 @@ final class QuorumElection {
       }
       case QuorumMessage.VoteResponse answer -> onVote(from, answer);
       case QuorumMessage.TimeoutNow(int epoch) -> onTakeOver(from, epoch);
+      case QuorumMessage.EpochRequest _ -> {
+        if (context.lostVotes.areOver()) {
+          context.sendVote(from, context.epoch(), true, false);
+        }
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.dure.replication;
 
+import io.dure.codec.Id;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
 import java.nio.ByteBuffer;
@@ -16,6 +17,7 @@ public sealed interface ReplicaMessage {
   /**
    * Follower to leader: asks for a Begin, as this follower knows the epoch but has received none.
    */
+  @Id(1)
   record Follow(int epoch) implements ReplicaMessage {}
 
   /**
@@ -27,27 +29,32 @@ public sealed interface ReplicaMessage {
    * @param startLog the leader's log as of this message; nodes of earlier releases send it as it
    *     was when the epoch began
    */
+  @Id(2)
   record Begin(int epoch, EpochHistory startLog) implements ReplicaMessage {}
 
   /**
    * Leader to follower: the follower has joined this epoch and has acknowledged everything below
    * {@code end}. A follower whose log ends earlier has lost records.
    */
+  @Id(3)
   record Acknowledged(int epoch, long end) implements ReplicaMessage {}
 
   /**
    * Follower to leader: the follower's log is a prefix of the leader's and ends at {@code end}
    * (exclusive), where the leader continues.
    */
+  @Id(4)
   record Began(int epoch, long end) implements ReplicaMessage {}
 
   /** Leader to follower: the next records, and the high watermark. */
+  @Id(5)
   record Append(int epoch, BatchSpan records, long highWatermark) implements ReplicaMessage {}
 
   /**
    * Leader to follower: the high watermark without records. Also the heartbeat of the metadata
    * log's leader.
    */
+  @Id(6)
   record CommitAdvanced(int epoch, long highWatermark) implements ReplicaMessage {}
 
   /**
@@ -55,6 +62,7 @@ public sealed interface ReplicaMessage {
    *
    * @param joined whether this epoch is stored as joined; an acknowledgement counts only then
    */
+  @Id(7)
   record Acked(int epoch, boolean joined, long flushedEnd) implements ReplicaMessage {}
 
   /**
@@ -65,6 +73,7 @@ public sealed interface ReplicaMessage {
    * @param producers the table of producers as of {@code start}. Hosts write and read it; the core
    *     does not use it.
    */
+  @Id(8)
   record ResetLog(int epoch, long start, ByteBuffer producers) implements ReplicaMessage {
     public ResetLog(int epoch, long start) {
       this(epoch, start, NO_PRODUCERS);

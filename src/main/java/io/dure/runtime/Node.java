@@ -33,17 +33,17 @@ import io.dure.runtime.partition.PartitionMetrics;
 import io.dure.runtime.partition.PartitionRouter;
 import io.dure.runtime.partition.Partitions;
 import io.dure.runtime.partition.ReplicaHost;
+import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerLiveness;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.peer.PeerSender;
-import io.dure.runtime.peer.RpcHandler;
+import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.runtime.storage.DiskSpaceGuard;
 import io.dure.runtime.storage.FolderLocks;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.runtime.storage.ReplicaStates;
 import io.dure.runtime.storage.StrayFolders;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +79,7 @@ public final class Node {
   private final PartitionRouter partitions;
   private final ControllerRpcClient controllerRpcClient;
   private final BrokerRpcClient brokerRpcClient;
+  private final BrokerRequests requests;
   private final ConcurrentHashMap<String, Partitions.LeadershipListener> listeners =
       new ConcurrentHashMap<>();
   private final PeerEventRouter peerEvents;
@@ -137,6 +138,11 @@ public final class Node {
             controllerSettings.withStarted(settings.started()),
             this::onPublished);
     this.brokerLifecycle = new BrokerLifecycle(contexts.getFirst(), metadata);
+    this.controllerRpcClient =
+        new ControllerRpcClient(
+            contexts.getFirst(), metadata.published(), environment.rng().nextLong());
+    this.brokerRpcClient = new BrokerRpcClient(contexts.getFirst(), environment.rng().nextLong());
+    this.requests = new NodeRequests(metadataLoop(), brokerRpcClient, controllerRpcClient);
     for (int i = 0; i < contexts.size(); i++) {
       int index = i;
       shards.add(
@@ -147,14 +153,10 @@ public final class Node {
               metadata.published(),
               new CoordinatorListeners(listeners),
               replicaSettings,
-              new EpochChecks(contexts.get(i), this::requestBroker),
-              this::requestBroker));
+              new EpochChecks(contexts.get(i), requests),
+              requests));
     }
     this.partitions = new PartitionRouter(List.copyOf(shards), metadata.published(), listeners);
-    this.controllerRpcClient =
-        new ControllerRpcClient(
-            contexts.getFirst(), metadata.published(), environment.rng().nextLong());
-    this.brokerRpcClient = new BrokerRpcClient(contexts.getFirst(), environment.rng().nextLong());
     this.peerEvents =
         new PeerEventRouter(
             contexts.getFirst(),
@@ -420,62 +422,27 @@ public final class Node {
     return metadata;
   }
 
-  // ---- the controller ----
+  // ---- requests ----
 
-  /**
-   * Has the active controller, whichever node that is, carry out a Kafka request (with its header).
-   * {@code done} gets the response body, or nothing if no controller was reachable before {@code
-   * deadlineMs} (monotonic).
-   */
-  public void requestController(
-      ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
-    metadataLoop().run(() -> controllerRpcClient.add(request, deadlineMs, caller, done));
+  /** Sends requests to other nodes and to this one. */
+  public BrokerRequests requests() {
+    return requests;
+  }
+
+  /** The handlers of the requests that any node, including this one, sends to this node. */
+  public RequestHandlers brokerHandlers() {
+    return peerEvents.brokerHandlers();
+  }
+
+  /** The handlers of the requests to the controller; they are called while it is active here. */
+  public RequestHandlers controllerHandlers() {
+    return peerEvents.controllerHandlers();
   }
 
   /**
-   * Sets the handler of requests to the active controller that arrive here from any node, itself
-   * included.
-   */
-  public void setControllerRequestHandler(RpcHandler handler) {
-    peerEvents.setControllerRequestHandler(handler);
-  }
-
-  /**
-   * Has one broker, possibly this node, answer a Kafka request (with its header). It is sent once.
-   * {@code done} gets nothing if {@code deadlineMs} (monotonic) passes, if the broker is
-   * unreachable or its process ends, or if it has no response; it may have carried the request out
-   * nevertheless.
-   */
-  public void requestBroker(
-      NodeId to,
-      ByteBuffer request,
-      long deadlineMs,
-      Executor caller,
-      Consumer<Optional<ByteBuffer>> done) {
-    requestBroker(to, request, deadlineMs, caller, done, () -> done.accept(Optional.empty()));
-  }
-
-  private void requestBroker(
-      NodeId to,
-      ByteBuffer request,
-      long deadlineMs,
-      Executor caller,
-      Consumer<Optional<ByteBuffer>> done,
-      Runnable lost) {
-    metadataLoop().run(() -> brokerRpcClient.add(to, request, deadlineMs, caller, done, lost));
-  }
-
-  /**
-   * Sets the handler of requests to this broker that arrive here from any node, itself included.
-   */
-  public void setBrokerRequestHandler(RpcHandler handler) {
-    peerEvents.setBrokerRequestHandler(handler);
-  }
-
-  /**
-   * Has the controller on this node carry out a command; for the {@link RpcHandler}. {@code done}
-   * gets the result when it is committed, or nothing if this node is not the active controller, or
-   * no longer was before the commit.
+   * Has the controller on this node carry out a command. {@code done} gets the result when it is
+   * committed, or nothing if this node is not the active controller, or no longer was before the
+   * commit.
    */
   public void command(Command command, Executor caller, Consumer<Optional<CommandResult>> done) {
     metadataLoop().run(() -> metadata.controller().command(command, caller, done));

@@ -6,13 +6,11 @@ import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.metadata.ControllerEventMapper;
 import io.dure.runtime.metadata.MetadataHost;
-import io.dure.runtime.partition.EpochChecks;
 import io.dure.runtime.partition.LoopReplicas;
 import io.dure.runtime.partition.PartitionRouter;
-import io.dure.runtime.partition.ReplicaRequest;
+import io.dure.runtime.partition.ReplicaRequestHandlers;
 import io.dure.runtime.peer.PeerMessage;
-import io.dure.runtime.peer.RpcHandler;
-import java.nio.ByteBuffer;
+import io.dure.runtime.peer.RequestHandlers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,8 +26,8 @@ final class PeerEventRouter {
   private final BrokerLifecycle brokerLifecycle;
   private final ControllerRpcClient controllerRpcClient;
   private final BrokerRpcClient brokerRpcClient;
-  private volatile RpcHandler controllerRequests = (_, answer) -> answer.accept(Optional.empty());
-  private volatile RpcHandler brokerRequests = (_, answer) -> answer.accept(Optional.empty());
+  private final RequestHandlers controllerHandlers = new RequestHandlers();
+  private final RequestHandlers brokerHandlers = new RequestHandlers();
   private volatile boolean closed;
 
   PeerEventRouter(
@@ -45,14 +43,15 @@ final class PeerEventRouter {
     this.brokerLifecycle = brokerLifecycle;
     this.controllerRpcClient = controllerRpcClient;
     this.brokerRpcClient = brokerRpcClient;
+    new ReplicaRequestHandlers(brokerHandlers, this::onOwner).registerAll(metadataContext.states());
   }
 
-  void setControllerRequestHandler(RpcHandler handler) {
-    controllerRequests = handler;
+  RequestHandlers controllerHandlers() {
+    return controllerHandlers;
   }
 
-  void setBrokerRequestHandler(RpcHandler handler) {
-    brokerRequests = handler;
+  RequestHandlers brokerHandlers() {
+    return brokerHandlers;
   }
 
   /** Drops everything that arrives from now on. */
@@ -67,14 +66,10 @@ final class PeerEventRouter {
         if (m.partition().equals(PartitionId.METADATA)) {
           onMetadataLoop(() -> metadata.onReplication(from, m.message()));
         } else {
-          LoopReplicas replicas = ownerOf(m.partition());
-          onLoop(replicas.loop(), () -> replicas.onReplication(from, m));
+          onOwner(m.partition(), it -> it.onReplication(from, m));
         }
       }
-      case PeerMessage.LogStart m -> {
-        LoopReplicas replicas = ownerOf(m.partition());
-        onLoop(replicas.loop(), () -> replicas.onLogStart(from, m));
-      }
+      case PeerMessage.LogStart m -> onOwner(m.partition(), it -> it.onLogStart(from, m));
       case PeerMessage.Quorum m -> onMetadataLoop(() -> metadata.onQuorum(from, m));
       case PeerMessage.Snapshot m -> onMetadataLoop(() -> metadata.onSnapshot(from, m));
       case PeerMessage.Fence m -> onFence(from, m);
@@ -119,8 +114,9 @@ final class PeerEventRouter {
     }
   }
 
-  private LoopReplicas ownerOf(PartitionId partition) {
-    return shards.get(PartitionRouter.loopOf(partition, shards.size()));
+  private void onOwner(PartitionId partition, Consumer<LoopReplicas> task) {
+    LoopReplicas owner = shards.get(PartitionRouter.loopOf(partition, shards.size()));
+    onLoop(owner.loop(), () -> task.accept(owner));
   }
 
   void onMetadataLoop(Runnable task) {
@@ -162,7 +158,7 @@ final class PeerEventRouter {
           .send(from, new PeerMessage.ControllerResponse(request.id(), Optional.empty()));
       return;
     }
-    controllerRequests.handle(
+    controllerHandlers.handleEncoded(
         request.request(),
         answer ->
             onMetadataLoop(() ->
@@ -175,21 +171,12 @@ final class PeerEventRouter {
     if (!brokerRpcClient.isInTime(from, request)) {
       return;
     }
-    Consumer<Optional<ByteBuffer>> reply =
+    brokerHandlers.handleEncoded(
+        request.request(),
         answer ->
             onMetadataLoop(() ->
                 metadataContext
                     .sender()
-                    .send(from, new PeerMessage.BrokerResponse(request.id(), answer)));
-    Optional<ByteBuffer> epochs = EpochChecks.response(request.request(), metadataContext.states());
-    Optional<ReplicaRequest> forReplica = ReplicaRequest.decode(request.request());
-    if (epochs.isPresent()) {
-      reply.accept(epochs);
-    } else if (forReplica.isPresent()) {
-      LoopReplicas replicas = ownerOf(forReplica.get().partition());
-      onLoop(replicas.loop(), () -> reply.accept(forReplica.get().respond(replicas)));
-    } else {
-      brokerRequests.handle(request.request(), reply);
-    }
+                    .send(from, new PeerMessage.BrokerResponse(request.id(), answer))));
   }
 }

@@ -2,10 +2,8 @@ package io.dure.server;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
-import io.dure.runtime.peer.PeerApiKey;
-import io.dure.runtime.peer.RpcHandler;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.dure.rpc.PeerRequest.ConsoleQuery;
+import io.dure.runtime.peer.RequestHandlers;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
@@ -16,8 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends questions of this broker's console to the consoles of other brokers, and has their
- * questions answered. They are text on the peer connections, beside forwarded Kafka requests, with
- * a number in front that is no API key. A broker that does not know them answers with nothing.
+ * questions answered.
  */
 final class ConsoleRpcClient {
   private static final Logger log = LoggerFactory.getLogger(ConsoleRpcClient.class);
@@ -51,37 +48,30 @@ final class ConsoleRpcClient {
    * Blocks.
    */
   Optional<String> ask(NodeId to, String question) {
-    byte[] text = question.getBytes(StandardCharsets.UTF_8);
-    ByteBuffer request =
-        ByteBuffer.allocate(2 + text.length).putShort(PeerApiKey.CONSOLE).put(text).flip();
     return client
-        .flatMap(nodes -> nodes.answer(to, request, ANSWER_WITHIN_MS))
-        .map(bytes -> StandardCharsets.UTF_8.decode(bytes).toString());
+        .flatMap(nodes -> nodes.request(to, new ConsoleQuery(question), ANSWER_WITHIN_MS))
+        .map(ConsoleQuery.Response::text);
   }
 
-  /**
-   * Returns a handler that passes questions to {@code console} and all other requests to {@code
-   * kafka}.
-   */
-  RpcHandler handler(UnaryOperator<String> console, RpcHandler kafka) {
-    return (request, answer) -> {
-      if (request.remaining() < 2 || request.getShort(request.position()) != PeerApiKey.CONSOLE) {
-        kafka.handle(request, answer);
-      } else if (!permits.tryAcquire()) {
-        answer.accept(Optional.empty());
-      } else {
-        ByteBuffer text = request.duplicate().position(request.position() + 2);
-        String question = StandardCharsets.UTF_8.decode(text).toString();
-        threads.execute(() -> answer(console, question, answer));
-      }
-    };
+  void registerWith(RequestHandlers handlers, UnaryOperator<String> console) {
+    handlers.register(
+        ConsoleQuery.class,
+        (request, respond) -> {
+          if (permits.tryAcquire()) {
+            threads.execute(() -> answer(console, request.query(), respond));
+          } else {
+            respond.accept(Optional.empty());
+          }
+        });
   }
 
   private void answer(
-      UnaryOperator<String> console, String question, Consumer<Optional<ByteBuffer>> answer) {
-    Optional<ByteBuffer> text = Optional.empty();
+      UnaryOperator<String> console,
+      String question,
+      Consumer<Optional<ConsoleQuery.Response>> answer) {
+    Optional<ConsoleQuery.Response> text = Optional.empty();
     try {
-      text = Optional.of(StandardCharsets.UTF_8.encode(console.apply(question)));
+      text = Optional.of(new ConsoleQuery.Response(console.apply(question)));
     } catch (RuntimeException e) {
       log.error("another console's question failed: {}", question, e);
     } finally {

@@ -12,7 +12,7 @@ import io.dure.net.PeerLinks;
 import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;
-import io.dure.runtime.peer.RpcHandler;
+import io.dure.runtime.peer.RequestHandlers;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;
@@ -128,13 +128,10 @@ final class NodeConsole {
     return address;
   }
 
-  /**
-   * Connects this console with those of the other brokers. Returns the handler of requests from
-   * other brokers: it answers those of consoles and passes the others to {@code kafkaRequests}.
-   */
-  RpcHandler connect(NodeClient brokers, RpcHandler kafkaRequests) {
+  /** Connects this console with those of the other brokers. */
+  void connect(NodeClient brokers, RequestHandlers handlers) {
     rpcClient.connect(brokers);
-    return rpcClient.handler(console::answer, kafkaRequests);
+    rpcClient.registerWith(handlers, console::answer);
   }
 
   void onImage(ClusterImage image) {

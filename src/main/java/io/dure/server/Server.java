@@ -329,9 +329,9 @@ final class Server {
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.authorities(nodes, cluster)));
-    fresh.setBrokerRequestHandler(
-        security.answering(
-            this::takeUpCertificates, console.connect(nodes, apis.dispatcher().forNodes(home))));
+    apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
+    console.connect(nodes, fresh.brokerHandlers());
+    security.registerWith(fresh.brokerHandlers(), this::takeUpCertificates);
     handlers = Optional.of(apis);
     fresh.setStorageUpgradeGate(upgrade ->
         post(() -> {

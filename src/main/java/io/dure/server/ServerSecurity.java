@@ -8,7 +8,8 @@ import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
 import io.dure.net.tls.TlsSettings;
-import io.dure.runtime.peer.RpcHandler;
+import io.dure.rpc.PeerRequest;
+import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.secure.AdminAccount;
 import io.dure.server.secure.AuthorityRequests;
@@ -103,21 +104,16 @@ final class ServerSecurity {
         : CertificateAuthorities.NONE;
   }
 
-  /**
-   * Returns a handler of requests from other nodes: it answers those about certificate authorities
-   * and passes the others to {@code handler}.
-   */
-  RpcHandler answering(CertificateUse certificates, RpcHandler handler) {
-    return security.isPresent()
-        ? new AuthorityRequests(
-            security.get(),
-            config.listeners().stream()
-                .flatMap(each -> each.tls().stream())
-                .anyMatch(TlsSettings::allowPlaintext),
-            this::ownHosts,
-            certificates,
-            handler)
-        : handler;
+  /** Registers the handler of other nodes' requests about certificate authorities. */
+  void registerWith(RequestHandlers handlers, CertificateUse certificates) {
+    boolean allowsPlaintext =
+        config.listeners().stream()
+            .flatMap(each -> each.tls().stream())
+            .anyMatch(TlsSettings::allowPlaintext);
+    security.ifPresent(node ->
+        handlers.register(
+            PeerRequest.Authorities.class,
+            new AuthorityRequests(node, allowsPlaintext, this::ownHosts, certificates)));
   }
 
   /**

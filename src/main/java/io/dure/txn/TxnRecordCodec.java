@@ -1,8 +1,8 @@
 package io.dure.txn;
 
-import io.dure.wire.MalformedRecord;
-import io.dure.wire.RecordReader;
-import io.dure.wire.RecordWriter;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ public final class TxnRecordCodec {
   private TxnRecordCodec() {}
 
   public static byte[] key(TxnRecord record) {
-    return new RecordWriter().int16(KEY_VERSION).string(record.transactionalId()).toArray();
+    return new FieldWriter().int16(KEY_VERSION).string(record.transactionalId()).toArray();
   }
 
   /** The value; empty for a tombstone. */
@@ -40,20 +40,20 @@ public final class TxnRecordCodec {
 
   /** Decodes a record; empty if its kind is unknown. */
   public static Optional<TxnRecord> decode(byte[] key, Optional<byte[]> value) {
-    var in = new RecordReader(key);
+    var in = new FieldReader(key);
     if (in.int16() != KEY_VERSION) {
       return Optional.empty();
     }
     String id = in.string();
     return Optional.of(
         value.isPresent()
-            ? new TxnRecord.Stored(id, transaction(new RecordReader(value.get())))
+            ? new TxnRecord.Stored(id, transaction(new FieldReader(value.get())))
             : new TxnRecord.Forgotten(id));
   }
 
   private static byte[] value(Transaction t) {
-    RecordWriter out =
-        new RecordWriter()
+    FieldWriter out =
+        new FieldWriter()
             .int16(VALUE_VERSION)
             .int64(t.producerId())
             .int16(t.epoch())
@@ -74,7 +74,7 @@ public final class TxnRecordCodec {
   }
 
   /** Writes the tagged fields. Those with default values are left out, as in Kafka. */
-  private static void writeTags(Transaction t, RecordWriter out) {
+  private static void writeTags(Transaction t, FieldWriter out) {
     boolean previous = t.previousProducerId() != Transaction.NO_ID;
     boolean next = t.nextProducerId() != Transaction.NO_ID;
     boolean client = t.clientVersion() != 0;
@@ -94,10 +94,10 @@ public final class TxnRecordCodec {
     }
   }
 
-  private static Transaction transaction(RecordReader in) {
+  private static Transaction transaction(FieldReader in) {
     short version = in.int16();
     if (version < 0 || version > VALUE_VERSION) {
-      throw new MalformedRecord("value version " + version + " is neither 0 nor 1");
+      throw new MalformedData("value version " + version + " is neither 0 nor 1");
     }
     boolean flexible = version > 0;
     long producerId = in.int64();
@@ -124,10 +124,10 @@ public final class TxnRecordCodec {
 
   private static TransactionState state(byte code) {
     return TransactionState.of(code)
-        .orElseThrow(() -> new MalformedRecord("no transaction rests in state " + code));
+        .orElseThrow(() -> new MalformedData("no transaction rests in state " + code));
   }
 
-  private static Set<NamedPartition> partitions(RecordReader in, boolean flexible) {
+  private static Set<NamedPartition> partitions(FieldReader in, boolean flexible) {
     int topics = flexible ? in.varint() - 1 : in.int32();
     Set<NamedPartition> partitions = new HashSet<>();
     for (int i = 0; i < topics; i++) {
@@ -147,7 +147,7 @@ public final class TxnRecordCodec {
     private static final Tags ABSENT =
         new Tags(Transaction.NO_ID, Transaction.NO_ID, (short) 0, Transaction.NO_EPOCH);
 
-    private static Tags read(RecordReader in) {
+    private static Tags read(FieldReader in) {
       Tags tags = ABSENT;
       int count = in.varint();
       for (int i = 0; i < count; i++) {
@@ -158,7 +158,7 @@ public final class TxnRecordCodec {
       return tags;
     }
 
-    private Tags with(int tag, int size, RecordReader in) {
+    private Tags with(int tag, int size, FieldReader in) {
       if (tag == PREVIOUS_ID_TAG && size == 8) {
         return new Tags(in.int64(), nextId, clientVersion, lastEpoch);
       }

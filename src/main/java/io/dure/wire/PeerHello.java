@@ -4,16 +4,13 @@ import io.dure.base.DataFolderHistory;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * The handshake between two nodes: the first request on a peer connection, with an API key that
@@ -33,6 +30,7 @@ import java.util.UUID;
  *     releases have none and ignore those of others.
  * @param configuredClusterId the node's setting {@code cluster.id}. Nodes of earlier releases do
  *     not send it and ignore it.
+ * @param versions the versions of the peer protocol that the node supports
  */
 public record PeerHello(
     NodeId node,
@@ -46,20 +44,38 @@ public record PeerHello(
     DataFolderHistory dataFolderHistory,
     Optional<UUID> missing,
     List<ListenerAddress> furtherListeners,
-    Optional<String> configuredClusterId) {
+    Optional<String> configuredClusterId,
+    Versions versions) {
   public static final short API_KEY = 10_000;
 
   /**
-   * Version of the handshake and of all later messages on the connection. It must rise by one with
-   * every change of their layout ({@code PeerProtocolTest} detects changes), since both sides must
-   * read it alike. A node with another version is refused. Only the header of the request, the
-   * first byte of the answer and the reason of a refusal are the same in all versions, so that the
-   * other node can be told why.
+   * The version in the header of the handshake. It stays as it is: the version of the messages that
+   * follow is negotiated by {@link Versions}.
    */
-  public static final short PROTOCOL_VERSION = 10;
+  public static final short HANDSHAKE_VERSION = 10;
+
+  /** A range of versions of the peer protocol; both ends are inclusive. */
+  public record Versions(int min, int max) {
+    /**
+     * A new message or tagged field needs no new version. A change that an earlier node must not
+     * ignore does.
+     */
+    public static final Versions CURRENT = new Versions(11, 11);
+
+    /** The error for a node that has no version in common with this one. */
+    public String mismatch(Versions other) {
+      return "the nodes have no version of the peer protocol in common: one supports %s, the other %s; upgrade one release at a time, or restart all nodes with the same release"
+          .formatted(this, other);
+    }
+
+    @Override
+    public String toString() {
+      return min == max ? "version " + min : "versions " + min + " to " + max;
+    }
+  }
 
   /** Limit of the founders, voters, features and processes in a handshake. */
-  private static final int MAX_MEMBERS = 1_000;
+  static final int MAX_MEMBERS = 1_000;
 
   /**
    * The handshake of a node, as made once at its start; {@link #supporting} and others complete it.
@@ -83,7 +99,8 @@ public record PeerHello(
         DataFolderHistory.NONE,
         Optional.empty(),
         List.of(),
-        Optional.empty());
+        Optional.empty(),
+        Versions.CURRENT);
   }
 
   public PeerHello {
@@ -107,7 +124,7 @@ public record PeerHello(
   /** The message for a node with protocol version {@code theirs}. */
   public static String otherVersion(short theirs) {
     return "nodes of different releases do not form one cluster: one speaks version %d of the peer protocol, the other version %d; run the same release on both"
-        .formatted(PROTOCOL_VERSION, theirs);
+        .formatted(HANDSHAKE_VERSION, theirs);
   }
 
   /** The answer to a handshake. */
@@ -121,72 +138,32 @@ public record PeerHello(
 
   /** This handshake with the cluster id and the voters, once the node knows them. */
   public PeerHello with(Optional<UUID> knownCluster, List<NodeId> knownVoters) {
-    return new PeerHello(
-        node,
-        process,
-        knownCluster,
-        endpoint,
-        founders,
-        knownVoters,
-        features,
-        wallMs,
-        dataFolderHistory,
-        missing,
-        furtherListeners,
-        configuredClusterId);
+    return copy(to -> {
+      to.cluster = knownCluster;
+      to.voters = knownVoters;
+    });
   }
 
   /** This handshake with the features that the node's program supports. */
   public PeerHello supporting(List<FeatureRange> supported) {
-    return new PeerHello(
-        node,
-        process,
-        cluster,
-        endpoint,
-        founders,
-        voters,
-        supported,
-        wallMs,
-        dataFolderHistory,
-        missing,
-        furtherListeners,
-        configuredClusterId);
+    return copy(to -> to.features = supported);
   }
 
   /** This handshake with the time at which it is sent. */
   public PeerHello at(long nowWallMs) {
-    return new PeerHello(
-        node,
-        process,
-        cluster,
-        endpoint,
-        founders,
-        voters,
-        features,
-        nowWallMs,
-        dataFolderHistory,
-        missing,
-        furtherListeners,
-        configuredClusterId);
+    return copy(to -> to.wallMs = nowWallMs);
+  }
+
+  /** This handshake with the versions of the peer protocol that the sender supports. */
+  public PeerHello offering(Versions offered) {
+    return copy(to -> to.versions = offered);
   }
 
   /** This handshake with the newest processes that used the node's data folder. */
   public PeerHello remembering(DataFolderHistory remembered) {
     List<UUID> all = remembered.processes();
     List<UUID> newest = all.subList(Math.max(0, all.size() - MAX_MEMBERS), all.size());
-    return new PeerHello(
-        node,
-        process,
-        cluster,
-        endpoint,
-        founders,
-        voters,
-        features,
-        wallMs,
-        new DataFolderHistory(newest, remembered.registeredAt()),
-        missing,
-        furtherListeners,
-        configuredClusterId);
+    return copy(to -> to.history = new DataFolderHistory(newest, remembered.registeredAt()));
   }
 
   /**
@@ -194,81 +171,72 @@ public record PeerHello(
    * unknown}.
    */
   public PeerHello missing(Optional<UUID> unknown) {
-    return new PeerHello(
-        node,
-        process,
-        cluster,
-        endpoint,
-        founders,
-        voters,
-        features,
-        wallMs,
-        dataFolderHistory,
-        unknown,
-        furtherListeners,
-        configuredClusterId);
+    return copy(to -> to.missing = unknown);
   }
 
   /** This handshake with the node's listeners that are for clients alone. */
   public PeerHello listeningAt(List<ListenerAddress> further) {
-    return new PeerHello(
-        node,
-        process,
-        cluster,
-        endpoint,
-        founders,
-        voters,
-        features,
-        wallMs,
-        dataFolderHistory,
-        missing,
-        further,
-        configuredClusterId);
+    return copy(to -> to.listeners = further);
   }
 
   /** This handshake with the node's setting {@code cluster.id}. */
   public PeerHello configuredFor(Optional<String> clusterId) {
+    return copy(to -> to.clusterId = clusterId);
+  }
+
+  /** The fields that a copy may change. */
+  private final class Changes {
+    Optional<UUID> cluster = cluster();
+    List<NodeId> voters = voters();
+    List<FeatureRange> features = features();
+    long wallMs = wallMs();
+    DataFolderHistory history = dataFolderHistory();
+    Optional<UUID> missing = missing();
+    List<ListenerAddress> listeners = furtherListeners();
+    Optional<String> clusterId = configuredClusterId();
+    Versions versions = versions();
+  }
+
+  private PeerHello copy(Consumer<Changes> change) {
+    var to = new Changes();
+    change.accept(to);
     return new PeerHello(
         node,
         process,
-        cluster,
+        to.cluster,
         endpoint,
         founders,
-        voters,
-        features,
-        wallMs,
-        dataFolderHistory,
-        missing,
-        furtherListeners,
-        clusterId);
+        to.voters,
+        to.features,
+        to.wallMs,
+        to.history,
+        to.missing,
+        to.listeners,
+        to.clusterId,
+        to.versions);
   }
 
   /** The request as a whole frame, length included. */
   public ByteBuffer requestFrame() {
-    return frame(out -> {
-      out.writeShort(API_KEY);
-      out.writeShort(PROTOCOL_VERSION);
-      out.writeInt(0);
-      write(out);
-    });
+    return frame(
+        out -> PeerHelloCodec.write(this, out.int16(API_KEY).int16(HANDSHAKE_VERSION).int32(0)));
   }
 
   /** The answer as a whole frame, length included. */
   public static ByteBuffer answerFrame(int correlationId, Answer answer) {
     return frame(out -> {
-      out.writeInt(correlationId);
+      out.int32(correlationId);
       switch (answer) {
-        case Answer.Welcome(PeerHello self) -> {
-          out.writeByte(0);
-          self.write(out);
-        }
-        case Answer.Refusal(String reason, PeerHello self) -> {
-          out.writeByte(1);
-          out.writeUTF(reason);
-          self.write(out);
-        }
+        case Answer.Welcome(PeerHello self) -> PeerHelloCodec.write(self, out.bool(false));
+        case Answer.Refusal(String reason, PeerHello self) ->
+            PeerHelloCodec.write(self, out.bool(true).string(shortened(reason)));
       }
     });
+  }
+
+  /** A reason may quote the other node's hello, and must fit a string. */
+  private static String shortened(String reason) {
+    return reason.substring(0, Math.min(reason.length(), Short.MAX_VALUE / 3));
   }
 
   /** Whether what a connection begins with is a handshake of a node, of any release. */
@@ -281,12 +249,7 @@ public record PeerHello(
    * reason, as they do for another protocol version.
    */
   public static ByteBuffer refusalFrame(String reason) {
-    return frame(out -> {
-      out.writeInt(0);
-      out.writeByte(1);
-      out.writeUTF(reason);
-      out.writeShort(0); // no version of the protocol
-    });
+    return frame(out -> out.int32(0).bool(true).string(reason).int16(0)); // no version
   }
 
   /**
@@ -294,160 +257,31 @@ public record PeerHello(
    * malformed.
    */
   public static Answer readAnswer(ByteBuffer frame) {
-    frame.getInt();
-    boolean refused = frame.get() != 0;
-    if (refused) {
-      String reason = string(frame);
-      if (frame.getShort(frame.position()) != PROTOCOL_VERSION) {
-        throw new OtherVersion(reason);
-      }
-      return new Answer.Refusal(reason, read(frame));
+    var in = new FieldReader(frame);
+    in.skip(Integer.BYTES);
+    if (!in.bool()) {
+      return new Answer.Welcome(read(in));
     }
-    return new Answer.Welcome(read(frame));
+    String reason = in.string();
+    if (in.int16() != HANDSHAKE_VERSION) {
+      throw new OtherVersion(reason);
+    }
+    return new Answer.Refusal(reason, PeerHelloCodec.read(in));
   }
 
   /**
    * Reads the fields. Throws an unchecked exception if they are malformed or of another version.
    */
-  static PeerHello read(ByteBuffer in) {
-    short protocol = in.getShort();
-    if (protocol != PROTOCOL_VERSION) {
-      throw new OtherVersion(otherVersion(protocol));
+  static PeerHello read(FieldReader in) {
+    short version = in.int16();
+    if (version != HANDSHAKE_VERSION) {
+      throw new OtherVersion(otherVersion(version));
     }
-    var node = new NodeId(in.getInt());
-    UUID process = uuid(in);
-    Optional<UUID> cluster = in.get() == 0 ? Optional.empty() : Optional.of(uuid(in));
-    var endpoint = new Endpoint(string(in), in.getInt());
-    var founders = new ArrayList<String>();
-    for (int i = count(in); i > 0; i--) {
-      founders.add(string(in));
-    }
-    var voters = new ArrayList<NodeId>();
-    for (int i = count(in); i > 0; i--) {
-      voters.add(new NodeId(in.getInt()));
-    }
-    var features = new ArrayList<FeatureRange>();
-    for (int i = count(in); i > 0; i--) {
-      features.add(new FeatureRange(string(in), in.getInt(), in.getInt()));
-    }
-    long wallMs = in.getLong();
-    DataFolderHistory dataFolderHistory = DataFolderHistory.NONE;
-    Optional<UUID> missing = Optional.empty();
-    if (in.hasRemaining()) {
-      var processes = new ArrayList<UUID>();
-      for (int i = count(in); i > 0; i--) {
-        processes.add(uuid(in));
-      }
-      dataFolderHistory = new DataFolderHistory(processes, in.getLong());
-      missing = in.get() == 0 ? Optional.empty() : Optional.of(uuid(in));
-    }
-    var furtherListeners = new ArrayList<ListenerAddress>();
-    if (in.hasRemaining()) {
-      for (int i = count(in); i > 0; i--) {
-        furtherListeners.add(
-            new ListenerAddress(string(in), new Endpoint(string(in), in.getInt())));
-      }
-    }
-    Optional<String> configuredClusterId =
-        in.hasRemaining() && in.get() != 0 ? Optional.of(string(in)) : Optional.empty();
-    return new PeerHello(
-        node,
-        process,
-        cluster,
-        endpoint,
-        founders,
-        voters,
-        features,
-        wallMs,
-        dataFolderHistory,
-        missing,
-        furtherListeners,
-        configuredClusterId);
+    return PeerHelloCodec.read(in);
   }
 
-  private static int count(ByteBuffer in) {
-    int count = in.getInt();
-    if (count < 0 || count > MAX_MEMBERS) {
-      throw new IllegalArgumentException("a list of " + count);
-    }
-    return count;
-  }
-
-  private void write(DataOutputStream out) throws IOException {
-    out.writeShort(PROTOCOL_VERSION);
-    out.writeInt(node.value());
-    write(process, out);
-    out.writeBoolean(cluster.isPresent());
-    if (cluster.isPresent()) {
-      write(cluster.get(), out);
-    }
-    out.writeUTF(endpoint.host());
-    out.writeInt(endpoint.port());
-    out.writeInt(founders.size());
-    for (String founder : founders) {
-      out.writeUTF(founder);
-    }
-    out.writeInt(voters.size());
-    for (NodeId voter : voters) {
-      out.writeInt(voter.value());
-    }
-    out.writeInt(features.size());
-    for (FeatureRange feature : features) {
-      out.writeUTF(feature.feature());
-      out.writeInt(feature.min());
-      out.writeInt(feature.max());
-    }
-    out.writeLong(wallMs);
-    out.writeInt(dataFolderHistory.processes().size());
-    for (UUID life : dataFolderHistory.processes()) {
-      write(life, out);
-    }
-    out.writeLong(dataFolderHistory.registeredAt());
-    out.writeBoolean(missing.isPresent());
-    if (missing.isPresent()) {
-      write(missing.get(), out);
-    }
-    out.writeInt(furtherListeners.size());
-    for (ListenerAddress listener : furtherListeners) {
-      out.writeUTF(listener.name());
-      out.writeUTF(listener.address().host());
-      out.writeInt(listener.address().port());
-    }
-    out.writeBoolean(configuredClusterId.isPresent());
-    if (configuredClusterId.isPresent()) {
-      out.writeUTF(configuredClusterId.get());
-    }
-  }
-
-  private static void write(UUID id, DataOutputStream out) throws IOException {
-    out.writeLong(id.getMostSignificantBits());
-    out.writeLong(id.getLeastSignificantBits());
-  }
-
-  private static UUID uuid(ByteBuffer in) {
-    long high = in.getLong();
-    return new UUID(high, in.getLong());
-  }
-
-  private static String string(ByteBuffer in) {
-    byte[] bytes = new byte[Short.toUnsignedInt(in.getShort())];
-    in.get(bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
-  }
-
-  private interface Body {
-    void writeTo(DataOutputStream out) throws IOException;
-  }
-
-  private static ByteBuffer frame(Body body) {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new DataOutputStream(bytes)) {
-      out.writeInt(0);
-      body.writeTo(out);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    ByteBuffer frame = ByteBuffer.wrap(bytes.toByteArray());
-    return frame.putInt(0, frame.remaining() - 4);
+  private static ByteBuffer frame(Consumer<FieldWriter> body) {
+    var out = new FieldWriter();
+    return out.sized(() -> body.accept(out)).toBuffer();
   }
 }

@@ -1,5 +1,6 @@
 package io.dure.wire;
 
+import io.dure.codec.FieldReader;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -119,12 +120,14 @@ public sealed interface RequestFrame {
   private static RequestFrame hello(ByteBuffer frame) {
     int correlationId = frame.getInt(frame.position() + 4);
     short version = frame.getShort(frame.position() + 2);
-    if (version != PeerHello.PROTOCOL_VERSION) {
+    if (version != PeerHello.HANDSHAKE_VERSION) {
       return new HelloOfOther(correlationId, version);
     }
     try {
       return new Hello(
-          correlationId, PeerHello.read(frame.slice(frame.position() + 8, frame.remaining() - 8)));
+          correlationId,
+          PeerHello.read(
+              new FieldReader(frame.slice(frame.position() + 8, frame.remaining() - 8))));
     } catch (RuntimeException e) {
       return new Refused("malformed hello of a peer: " + e);
     }

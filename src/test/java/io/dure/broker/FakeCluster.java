@@ -21,7 +21,11 @@ import io.dure.metadata.PartitionImage;
 import io.dure.metadata.QuotaEntity;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.TypedRequest;
 import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.peer.RpcHandler;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
@@ -54,6 +58,8 @@ public final class FakeCluster implements Cluster {
 
   /** Request handlers of the other nodes; a node without one is unreachable. */
   public final Map<NodeId, RpcHandler> nodes = new HashMap<>();
+
+  private final Map<NodeId, RequestHandlers> typedHandlers = new HashMap<>();
 
   public final Map<NodeId, List<ByteBuffer>> askedOfNodes = new HashMap<>();
 
@@ -250,22 +256,41 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public void requestController(
-      ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
-    asked.add(request.duplicate());
-    controllerRequests.handle(request, answer -> caller.execute(() -> done.accept(answer)));
+  public BrokerRequests requests() {
+    return new BrokerRequests() {
+      @Override
+      public <R> void request(
+          NodeId to,
+          TypedRequest<R> request,
+          long deadlineMs,
+          Executor caller,
+          Consumer<Optional<R>> done,
+          Runnable lost) {
+        if (request instanceof PeerRequest.Kafka kafka) {
+          askedOfNodes.computeIfAbsent(to, _ -> new ArrayList<>()).add(kafka.request().duplicate());
+        }
+        RequestHandlers handlers = handlersOf(to);
+        nodes
+            .getOrDefault(to, (_, answer) -> answer.accept(Optional.empty()))
+            .registerWith(handlers);
+        handlers.handle(request, response -> caller.execute(() -> done.accept(response)));
+      }
+
+      @Override
+      public <R> void requestController(
+          TypedRequest<R> request, long deadlineMs, Executor caller, Consumer<Optional<R>> done) {
+        if (request instanceof PeerRequest.Kafka kafka) {
+          asked.add(kafka.request().duplicate());
+        }
+        var handlers = new RequestHandlers();
+        controllerRequests.registerWith(handlers);
+        handlers.handle(request, response -> caller.execute(() -> done.accept(response)));
+      }
+    };
   }
 
-  @Override
-  public void requestBroker(
-      NodeId to,
-      ByteBuffer request,
-      long deadlineMs,
-      Executor caller,
-      Consumer<Optional<ByteBuffer>> done) {
-    askedOfNodes.computeIfAbsent(to, _ -> new ArrayList<>()).add(request.duplicate());
-    nodes
-        .getOrDefault(to, (_, answer) -> answer.accept(Optional.empty()))
-        .handle(request, answer -> caller.execute(() -> done.accept(answer)));
+  /** The handlers of a node's typed requests. */
+  public RequestHandlers handlersOf(NodeId node) {
+    return typedHandlers.computeIfAbsent(node, _ -> new RequestHandlers());
   }
 }

@@ -2,9 +2,9 @@ package io.dure.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.controller.Command.JoinTokenEvent;
 import io.dure.metadata.Feature;
 import io.dure.metadata.ImageSnapshot;
+import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MetadataRecord;
 import java.util.UUID;

@@ -1,6 +1,6 @@
 package io.dure.exchanges;
 
-import io.dure.wire.RecordWriter;
+import io.dure.codec.FieldWriter;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
@@ -31,7 +31,7 @@ final class GroupRequests {
 
   /** A subscription as consumers encode it; Kafka fails on any other. */
   private static final byte[] SUBSCRIPTION =
-      new RecordWriter().int16(0).int32(1).string(TOPIC).int32(-1).toArray();
+      new FieldWriter().int16(0).int32(1).string(TOPIC).int32(-1).toArray();
 
   private final Uuid topicId;
 

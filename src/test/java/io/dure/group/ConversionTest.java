@@ -6,6 +6,8 @@ import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldWriter;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
@@ -14,8 +16,6 @@ import io.dure.group.consumer.TopicRights;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
-import io.dure.wire.Blob;
-import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -260,7 +260,7 @@ class ConversionTest {
 
   @Test
   void aCooperativeMemberKeepsWhatItHasYetToGiveUp() {
-    var owningBoth = new RecordWriter().int16(1).int32(1).string("t").int32(-1);
+    var owningBoth = new FieldWriter().int16(1).int32(1).string("t").int32(-1);
     owningBoth.int32(1).string("t").int32(2).int32(0).int32(1);
     GroupAnswer.Joined member = joined(join(settled().memberId(), Blob.of(owningBoth.toArray())));
     assertThat(sync(member, PartitionSet.of(T, 0)).error()).isEqualTo(WireError.NONE);

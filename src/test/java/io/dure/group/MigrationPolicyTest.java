@@ -6,6 +6,8 @@ import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldWriter;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.HeartbeatRequest;
@@ -16,8 +18,6 @@ import io.dure.group.consumer.TopicRights;
 import io.dure.group.consumer.Topics;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
-import io.dure.wire.Blob;
-import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +185,7 @@ class MigrationPolicyTest {
   void whatAnAssignorToldItsOwnMembersWouldBeLostSoTheirGroupStaysClassic() {
     GroupShard shard = shard(MigrationPolicy.BIDIRECTIONAL);
     byte[] oneWord =
-        new RecordWriter()
+        new FieldWriter()
             .int16(0)
             .int32(1)
             .string("t")

@@ -2,7 +2,7 @@ package io.dure.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.wire.Blob;
+import io.dure.codec.Blob;
 import io.dure.wire.WireError;
 import java.util.Arrays;
 import java.util.List;

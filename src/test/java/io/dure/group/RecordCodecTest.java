@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.TopicId;
-import io.dure.wire.Blob;
-import io.dure.wire.MalformedRecord;
+import io.dure.codec.Blob;
+import io.dure.codec.MalformedData;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +113,7 @@ class RecordCodecTest {
   @Test
   void bytesThatEndEarlyAreToldSo() {
     assertThatThrownBy(() -> RecordCodec.decode(new byte[] {0, 1, 0, 9, 1}, Optional.empty()))
-        .isInstanceOf(MalformedRecord.class)
+        .isInstanceOf(MalformedData.class)
         .hasMessageContaining("9 bytes");
   }
 }

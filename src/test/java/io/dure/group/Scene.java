@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldWriter;
 import io.dure.metadata.ClusterImage;
-import io.dure.wire.Blob;
-import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -218,7 +218,7 @@ final class Scene {
   }
 
   static Blob subscription(String... topics) {
-    RecordWriter out = new RecordWriter().int16(0).int32(topics.length);
+    FieldWriter out = new FieldWriter().int16(0).int32(topics.length);
     for (String topic : topics) {
       out.string(topic);
     }

@@ -2,7 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.wire.RecordWriter;
+import io.dure.codec.FieldWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ class GroupScaleIT {
   private static final int OFFSETS_EACH = 10;
   private static final int AHEAD = 100;
   private static final byte[] SUBSCRIPTION =
-      new RecordWriter().int16(0).int32(1).string("t").int32(-1).toArray();
+      new FieldWriter().int16(0).int32(1).string("t").int32(-1).toArray();
 
   /** Much longer than it takes, as test machines are shared. */
   private static final long PATIENCE_MS = 30_000;

@@ -136,7 +136,7 @@ class StartRefusedIT {
       String address = "127.0.0.1:" + other.getLocalPort();
 
       assertThat(refusal(1, folder.resolve("data"), "--join", address))
-          .contains(address, "version 99", "version " + PeerHello.PROTOCOL_VERSION)
+          .contains(address, "version 99", "version " + PeerHello.HANDSHAKE_VERSION)
           .contains("run the same release");
     }
   }
@@ -150,7 +150,7 @@ class StartRefusedIT {
           PeerHello.answerFrame(
               0,
               new PeerHello.Answer.Refusal(
-                  reason.formatted(PeerHello.PROTOCOL_VERSION), stranger(0)));
+                  reason.formatted(PeerHello.HANDSHAKE_VERSION), stranger(0)));
       int version = 4 + 4 + 1 + 2 + Short.toUnsignedInt(frame.getShort(9)); // after the reason
       frame.putShort(version, (short) 99);
       socket.getOutputStream().write(frame.array());

@@ -91,7 +91,7 @@ class ConnectionLoginTest {
     }
 
     @Override
-    public boolean onFrame(NodeId from, Connection connection, ByteBuffer frame) {
+    public boolean onFrame(PeerHello from, Connection connection, ByteBuffer frame) {
       return false;
     }
 

@@ -210,10 +210,10 @@ class PeerLinksTest {
               PeerHello.Answer.Refusal.class,
               refusal ->
                   assertThat(refusal.reason())
-                      .contains("version 77", "version " + PeerHello.PROTOCOL_VERSION));
+                      .contains("version 77", "version " + PeerHello.HANDSHAKE_VERSION));
       // A broker of another release must be able to read the refusal.
       int versionAt = frame.getInt(0) + 4 + 1 + 2 + Short.toUnsignedInt(frame.getShort(5));
-      assertThat(frame.getShort(versionAt)).isEqualTo(PeerHello.PROTOCOL_VERSION);
+      assertThat(frame.getShort(versionAt)).isEqualTo(PeerHello.HANDSHAKE_VERSION);
       frame.putShort(versionAt, (short) 78);
       org.assertj.core.api.Assertions.assertThatThrownBy(() -> PeerHello.readAnswer(frame))
           .isInstanceOf(PeerHello.OtherVersion.class)
@@ -289,6 +289,23 @@ class PeerLinksTest {
       }
 
       assertThat(Collections.frequency(one.events, "connected 2")).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void brokerWithoutACommonVersionIsRejectedWithBothRanges() throws Exception {
+    try (var one = new ToyServer(1, 0, 1, SETTINGS);
+        var two = new ToyServer(2, 0, 1, SETTINGS);
+        var socket = new java.net.Socket("localhost", one.port())) {
+      PeerHello later = two.hello.offering(new PeerHello.Versions(40, 41));
+      socket.getOutputStream().write(later.requestFrame().array());
+      var in = new java.io.DataInputStream(socket.getInputStream());
+
+      assertThat(PeerHello.readAnswer(ByteBuffer.wrap(in.readNBytes(in.readInt()))))
+          .isInstanceOfSatisfying(
+              PeerHello.Answer.Refusal.class,
+              refusal -> assertThat(refusal.reason()).contains("versions 10 to 11", "40 to 41"));
+      assertThat(one.events).noneMatch(event -> event.startsWith("met"));
     }
   }
 

@@ -33,7 +33,7 @@ class DecidedOnceTest {
     cluster.startAll();
     client.awaitServing();
     for (SimNode node : cluster.alive()) {
-      node.node().setControllerRequestHandler((_, answer) -> createTopic(node.node(), answer));
+      node.onControllerRequest((_, answer) -> createTopic(node.node(), answer));
     }
     cluster.runForMs(300);
   }
@@ -66,7 +66,8 @@ class DecidedOnceTest {
     Pending<Optional<ByteBuffer>> answer = new Pending<>();
     long deadlineMs = cluster.scheduler().nowMs() + 5_000;
     cluster
-        .node(asker)
+        .sim(asker)
+        .cluster()
         .requestController(ByteBuffer.allocate(1), deadlineMs, Runnable::run, answer);
     return answer;
   }

@@ -86,9 +86,7 @@ class PlannedStopTest {
     cluster
         .alive()
         .forEach(node ->
-            node.node()
-                .setControllerRequestHandler(
-                    (request, answer) -> answer.accept(Optional.of(request))));
+            node.onControllerRequest((request, answer) -> answer.accept(Optional.of(request))));
     cluster.runForMs(500);
     NodeId old = controller().orElseThrow();
     NodeId other =
@@ -98,7 +96,8 @@ class PlannedStopTest {
     while (controller().isEmpty() || controller().equals(Optional.of(old))) {
       Pending<Optional<ByteBuffer>> answer = new Pending<>();
       cluster
-          .node(other)
+          .sim(other)
+          .cluster()
           .requestController(
               ByteBuffer.allocate(4), cluster.scheduler().nowMs() + 2_000, Runnable::run, answer);
       assertThat(cluster.runUntil("an answer", 2_000, answer::isThere)).isLessThan(150);

@@ -5,6 +5,10 @@ import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
 import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
+import io.dure.broker.NodeCluster;
+import io.dure.broker.request.ClientAddresses;
+import io.dure.broker.request.Cluster;
+import io.dure.codec.MalformedData;
 import io.dure.controller.BalanceSettings;
 import io.dure.controller.ControllerSettings;
 import io.dure.metadata.GroupKeys;
@@ -15,10 +19,11 @@ import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.loop.FatalHandler;
 import io.dure.runtime.loop.MemoryAccounts;
-import io.dure.runtime.peer.MalformedFrame;
 import io.dure.runtime.peer.Outbox;
 import io.dure.runtime.peer.PeerCodec;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.runtime.peer.PeerProtocol;
+import io.dure.runtime.peer.RpcHandler;
 import io.dure.runtime.settings.NodeSettings;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -78,6 +83,7 @@ public final class SimNode {
   private final Clock clock;
   private final List<SimLoop> loops = new ArrayList<>();
   private final Node node;
+  private PeerProtocol protocol = PeerCodec.INSTANCE;
   private boolean dead;
   private long wallAheadMs;
   private boolean frozen;
@@ -174,8 +180,8 @@ public final class SimNode {
         });
   }
 
-  private static byte[] frame(List<PeerMessage> messages) {
-    List<ByteBuffer> parts = PeerCodec.encode(messages);
+  private byte[] frame(List<PeerMessage> messages) {
+    List<ByteBuffer> parts = protocol.encode(messages);
     ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
     parts.forEach(all::put);
     return all.array();
@@ -204,6 +210,11 @@ public final class SimNode {
     lost = which;
   }
 
+  /** Sets the protocol with all peers, before any message is sent. */
+  void speak(PeerProtocol with) {
+    protocol = with;
+  }
+
   /** Sets the longest duration of a flush. */
   public void longestFlushUs(long us) {
     longestFlushUs = us;
@@ -230,6 +241,21 @@ public final class SimNode {
     return node;
   }
 
+  /** Sets the handler of the Kafka requests to this node. */
+  public void onKafkaRequest(RpcHandler handler) {
+    handler.registerWith(node.brokerHandlers());
+  }
+
+  /** Sets the handler of the Kafka requests to the controller on this node. */
+  public void onControllerRequest(RpcHandler handler) {
+    handler.registerWith(node.controllerHandlers());
+  }
+
+  /** The node as the handlers of Kafka's APIs see it. */
+  public Cluster cluster() {
+    return new NodeCluster(id, node, clock, ClientAddresses.ONE_EACH);
+  }
+
   public SimLoop loop() {
     return loops.getFirst();
   }
@@ -251,12 +277,12 @@ public final class SimNode {
     loop()
         .execute(() -> {
           try {
-            for (PeerMessage message : PeerCodec.decode(ByteBuffer.wrap(frame))) {
+            for (PeerMessage message : protocol.decode(ByteBuffer.wrap(frame))) {
               if (!lost.test(message)) {
                 node.onPeerMessage(from, message);
               }
             }
-          } catch (MalformedFrame e) {
+          } catch (MalformedData e) {
             throw new AssertionError(e);
           }
         });

@@ -6,6 +6,7 @@ import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
+import io.dure.codec.MalformedData;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
 import io.dure.log.format.TxnMarker;
@@ -14,7 +15,6 @@ import io.dure.runtime.partition.Partitions.AppendOutcome;
 import io.dure.runtime.partition.Partitions.KeyValue;
 import io.dure.runtime.partition.Partitions.LedPartition;
 import io.dure.runtime.partition.Partitions.Preparation;
-import io.dure.wire.MalformedRecord;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -206,7 +206,7 @@ public final class CoordinatorHost<C, A> {
         if (record.offset() >= replayedTo) {
           core.replay(record);
         }
-      } catch (MalformedRecord e) {
+      } catch (MalformedData e) {
         LOG.warn(
             "the coordinator of {} passes over the record at {}: {}",
             partition,

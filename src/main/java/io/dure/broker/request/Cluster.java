@@ -7,7 +7,9 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.PeerRequest.Kafka;
 import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.peer.BrokerRequests;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -81,17 +83,33 @@ public interface Cluster {
   /** Milliseconds since 1970, for the timestamps of records. */
   long wallMs();
 
-  /**
-   * Sends a request to the active controller (see {@link io.dure.runtime.Node#requestController}).
-   */
-  void requestController(
-      ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done);
+  /** Sends typed requests to the nodes of the cluster. */
+  BrokerRequests requests();
 
-  /** Sends a request to one node (see {@link io.dure.runtime.Node#requestBroker}). */
-  void requestBroker(
+  /** Sends a Kafka request, with its header, to the active controller; the response is a body. */
+  default void requestController(
+      ByteBuffer request, long deadlineMs, Executor caller, Consumer<Optional<ByteBuffer>> done) {
+    requests()
+        .requestController(
+            new Kafka(request),
+            deadlineMs,
+            caller,
+            it -> done.accept(it.map(Kafka.Response::body)));
+  }
+
+  /** Sends a Kafka request, with its header, to one node; the response is a body. */
+  default void requestBroker(
       NodeId to,
       ByteBuffer request,
       long deadlineMs,
       Executor caller,
-      Consumer<Optional<ByteBuffer>> done);
+      Consumer<Optional<ByteBuffer>> done) {
+    requests()
+        .request(
+            to,
+            new Kafka(request),
+            deadlineMs,
+            caller,
+            it -> done.accept(it.map(Kafka.Response::body)));
+  }
 }

@@ -1,6 +1,6 @@
 package io.dure.group.consumer;
 
-import io.dure.wire.Blob;
+import io.dure.codec.Blob;
 import java.util.List;
 
 /**

@@ -1,10 +1,10 @@
 package io.dure.group.consumer;
 
 import io.dure.base.TopicId;
-import io.dure.wire.Blob;
-import io.dure.wire.MalformedRecord;
-import io.dure.wire.RecordReader;
-import io.dure.wire.RecordWriter;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,8 +58,8 @@ public final class ConsumerCodec {
     };
   }
 
-  private static RecordWriter key(int kind, String groupId) {
-    return new RecordWriter().int16(kind).string(groupId);
+  private static FieldWriter key(int kind, String groupId) {
+    return new FieldWriter().int16(kind).string(groupId);
   }
 
   /** The record's value; empty for a tombstone. */
@@ -69,7 +69,7 @@ public final class ConsumerCodec {
       case ConsumerRecord.MemberStored r -> Optional.of(memberValue(r.terms()));
       case ConsumerRecord.TargetEpochStored r ->
           Optional.of(
-              new RecordWriter()
+              new FieldWriter()
                   .int16(0)
                   .int32(r.epoch())
                   .varint(1)
@@ -78,14 +78,14 @@ public final class ConsumerCodec {
                   .int64(r.dealtMs())
                   .toArray());
       case ConsumerRecord.TargetStored r -> {
-        var out = new RecordWriter().int16(0);
+        var out = new FieldWriter().int16(0);
         write(out, r.partitions());
         yield Optional.of(out.varint(0).toArray());
       }
       case ConsumerRecord.HoldingStored r -> {
         MemberAssignment h = r.memberAssignment();
         var out =
-            new RecordWriter()
+            new FieldWriter()
                 .int16(0)
                 .int32(h.epoch())
                 .int32(h.previousEpoch())
@@ -95,7 +95,7 @@ public final class ConsumerCodec {
         yield Optional.of(out.varint(0).toArray());
       }
       case ConsumerRecord.RegexStored r -> {
-        var out = new RecordWriter().int16(0);
+        var out = new FieldWriter().int16(0);
         write(out, r.topics());
         yield Optional.of(out.int64(r.imageEnd()).int64(r.matchedMs()).varint(0).toArray());
       }
@@ -110,7 +110,7 @@ public final class ConsumerCodec {
   }
 
   private static byte[] epochValue(ConsumerRecord.EpochStored r) {
-    return new RecordWriter()
+    return new FieldWriter()
         .int16(0)
         .int32(r.epoch())
         .varint(2)
@@ -125,7 +125,7 @@ public final class ConsumerCodec {
 
   private static byte[] memberValue(MemberSubscription t) {
     var out =
-        new RecordWriter()
+        new FieldWriter()
             .int16(0)
             .compactNullableString(t.instanceId())
             .compactNullableString(t.rackId())
@@ -145,7 +145,7 @@ public final class ConsumerCodec {
   /** A nullable structure in a tagged field starts with 1 if it is present. */
   private static byte[] classicTerms(ClassicMemberMetadata classic) {
     var out =
-        new RecordWriter()
+        new FieldWriter()
             .varint(1)
             .int32(classic.sessionTimeoutMs())
             .varint(classic.protocols().size() + 1);
@@ -155,12 +155,12 @@ public final class ConsumerCodec {
     return out.varint(0).toArray();
   }
 
-  private static void write(RecordWriter out, Set<String> texts) {
+  private static void write(FieldWriter out, Set<String> texts) {
     out.varint(texts.size() + 1);
     texts.forEach(out::compactString);
   }
 
-  private static void write(RecordWriter out, PartitionSet partitions) {
+  private static void write(FieldWriter out, PartitionSet partitions) {
     out.varint(partitions.topics().size() + 1);
     for (TopicId topic : partitions.topics()) {
       List<Integer> its = partitions.partitionsOf(topic);
@@ -175,13 +175,13 @@ public final class ConsumerCodec {
    * from before KIP-1251 skip.
    */
   private static void write(
-      RecordWriter out, PartitionSet partitions, AssignmentEpochs assignmentEpochs) {
+      FieldWriter out, PartitionSet partitions, AssignmentEpochs assignmentEpochs) {
     out.varint(partitions.topics().size() + 1);
     for (TopicId topic : partitions.topics()) {
       List<Integer> its = partitions.partitionsOf(topic);
       out.uuid(topic.value()).varint(its.size() + 1);
       its.forEach(out::int32);
-      var epochs = new RecordWriter().varint(its.size() + 1);
+      var epochs = new FieldWriter().varint(its.size() + 1);
       its.forEach(partition -> epochs.int32(assignmentEpochs.of(topic, partition).orElseThrow()));
       byte[] bytes = epochs.toArray();
       out.varint(1).varint(0).varint(bytes.length).raw(bytes);
@@ -192,7 +192,7 @@ public final class ConsumerCodec {
 
   /** Decodes a record; empty if it is of another type. */
   public static Optional<ConsumerRecord> decode(byte[] key, Optional<byte[]> value) {
-    var in = new RecordReader(key);
+    var in = new FieldReader(key);
     int kind = in.int16();
     return switch (kind) {
       case EPOCH, MEMBER, TARGET_EPOCH, TARGET, HOLDING, REGEX ->
@@ -202,16 +202,16 @@ public final class ConsumerCodec {
     };
   }
 
-  private static RecordReader opened(byte[] value) {
-    var in = new RecordReader(value);
+  private static FieldReader opened(byte[] value) {
+    var in = new FieldReader(value);
     int version = in.int16();
     if (version != 0) {
-      throw new MalformedRecord("value version " + version + " is not 0");
+      throw new MalformedData("value version " + version + " is not 0");
     }
     return in;
   }
 
-  private static ConsumerRecord forgotten(int kind, RecordReader key) {
+  private static ConsumerRecord forgotten(int kind, FieldReader key) {
     String group = key.string();
     return switch (kind) {
       case EPOCH -> new ConsumerRecord.EpochForgotten(group);
@@ -223,7 +223,7 @@ public final class ConsumerCodec {
     };
   }
 
-  private static ConsumerRecord stored(int kind, RecordReader key, RecordReader in) {
+  private static ConsumerRecord stored(int kind, FieldReader key, FieldReader in) {
     String group = key.string();
     return switch (kind) {
       case EPOCH -> epochStored(group, in);
@@ -236,7 +236,7 @@ public final class ConsumerCodec {
     };
   }
 
-  private static ConsumerRecord epochStored(String group, RecordReader in) {
+  private static ConsumerRecord epochStored(String group, FieldReader in) {
     int epoch = in.int32();
     long hash = 0;
     long createdMs = -1;
@@ -254,7 +254,7 @@ public final class ConsumerCodec {
     return new ConsumerRecord.EpochStored(group, epoch, hash, createdMs);
   }
 
-  private static ConsumerRecord targetEpochStored(String group, RecordReader in) {
+  private static ConsumerRecord targetEpochStored(String group, FieldReader in) {
     int epoch = in.int32();
     long dealtMs = 0;
     for (int tags = in.varint(); tags > 0; tags--) {
@@ -269,7 +269,7 @@ public final class ConsumerCodec {
     return new ConsumerRecord.TargetEpochStored(group, epoch, dealtMs);
   }
 
-  private static MemberSubscription terms(RecordReader in) {
+  private static MemberSubscription terms(FieldReader in) {
     Optional<String> instanceId = in.compactNullableString();
     Optional<String> rackId = in.compactNullableString();
     String clientId = in.compactString();
@@ -300,7 +300,7 @@ public final class ConsumerCodec {
         classic);
   }
 
-  private static Optional<ClassicMemberMetadata> classicTerms(RecordReader in) {
+  private static Optional<ClassicMemberMetadata> classicTerms(FieldReader in) {
     if (in.int8() < 0) {
       return Optional.empty();
     }
@@ -316,7 +316,7 @@ public final class ConsumerCodec {
     return Optional.of(new ClassicMemberMetadata(sessionMs, protocols));
   }
 
-  private static Set<String> texts(RecordReader in) {
+  private static Set<String> texts(FieldReader in) {
     var texts = new TreeSet<String>();
     for (int left = in.varint() - 1; left > 0; left--) {
       texts.add(in.compactString());
@@ -324,7 +324,7 @@ public final class ConsumerCodec {
     return texts;
   }
 
-  private static MemberAssignment holding(RecordReader in) {
+  private static MemberAssignment holding(FieldReader in) {
     int epoch = in.int32();
     int previousEpoch = in.int32();
     MemberAssignment.Stage stage = MemberAssignment.Stage.of(in.int8());
@@ -337,11 +337,11 @@ public final class ConsumerCodec {
     return new MemberAssignment(epoch, previousEpoch, stage, assigned, revoking, assignmentEpochs);
   }
 
-  private static PartitionSet partitions(RecordReader in) {
+  private static PartitionSet partitions(FieldReader in) {
     return partitions(in, new AssignmentEpochs.Draft());
   }
 
-  private static PartitionSet partitions(RecordReader in, AssignmentEpochs.Draft tenures) {
+  private static PartitionSet partitions(FieldReader in, AssignmentEpochs.Draft tenures) {
     var draft = new PartitionSet.Draft();
     for (int left = in.varint() - 1; left > 0; left--) {
       var topic = new TopicId(in.uuid());
@@ -365,15 +365,15 @@ public final class ConsumerCodec {
 
   /** Reads one epoch for each partition, in the same order. */
   private static void epochs(
-      RecordReader in, TopicId topic, List<Integer> partitions, AssignmentEpochs.Draft tenures) {
+      FieldReader in, TopicId topic, List<Integer> partitions, AssignmentEpochs.Draft tenures) {
     int count = in.varint() - 1;
     if (count != partitions.size()) {
-      throw new MalformedRecord(count + " epochs of " + partitions.size() + " partitions");
+      throw new MalformedData(count + " epochs of " + partitions.size() + " partitions");
     }
     partitions.forEach(partition -> tenures.add(topic, partition, in.int32()));
   }
 
-  private static void skipTags(RecordReader in) {
+  private static void skipTags(FieldReader in) {
     for (int tags = in.varint(); tags > 0; tags--) {
       in.varint();
       in.skip(in.varint());

@@ -1,11 +1,11 @@
 package io.dure.group.consumer;
 
 import io.dure.base.TopicId;
+import io.dure.codec.Blob;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import io.dure.metadata.TopicImage;
-import io.dure.wire.Blob;
-import io.dure.wire.MalformedRecord;
-import io.dure.wire.RecordReader;
-import io.dure.wire.RecordWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -43,7 +43,7 @@ public final class ConsumerProtocol {
   /** Decodes a subscription; empty if the bytes are something else. */
   public static Optional<Subscription> subscription(Blob metadata) {
     try {
-      var in = new RecordReader(metadata.raw());
+      var in = new FieldReader(metadata.raw());
       int version = in.int16();
       int count = in.int32();
       var topics = new TreeSet<String>();
@@ -59,7 +59,7 @@ public final class ConsumerProtocol {
       return version < 0
           ? Optional.empty()
           : Optional.of(new Subscription(version, topics, owned, rack));
-    } catch (MalformedRecord _) {
+    } catch (MalformedData _) {
       return Optional.empty();
     }
   }
@@ -70,10 +70,10 @@ public final class ConsumerProtocol {
       return Optional.of(PartitionSet.NONE);
     }
     try {
-      var in = new RecordReader(assignment.raw());
+      var in = new FieldReader(assignment.raw());
       in.int16();
       return Optional.of(known(partitions(in), topics));
-    } catch (MalformedRecord _) {
+    } catch (MalformedData _) {
       return Optional.empty();
     }
   }
@@ -81,11 +81,11 @@ public final class ConsumerProtocol {
   /** Returns whether the assignment has this partition. */
   public static boolean assigns(Blob assignment, String topic, int partition) {
     try {
-      var in = new RecordReader(assignment.raw());
+      var in = new FieldReader(assignment.raw());
       in.int16();
       return partitions(in).stream()
           .anyMatch(owned -> owned.topic().equals(topic) && owned.partitions().contains(partition));
-    } catch (MalformedRecord _) {
+    } catch (MalformedData _) {
       return false;
     }
   }
@@ -99,16 +99,16 @@ public final class ConsumerProtocol {
       return false;
     }
     try {
-      var in = new RecordReader(assignment.raw());
+      var in = new FieldReader(assignment.raw());
       in.int16();
       partitions(in);
       return in.int32() > 0;
-    } catch (MalformedRecord _) {
+    } catch (MalformedData _) {
       return true;
     }
   }
 
-  private static List<Owned> partitions(RecordReader in) {
+  private static List<Owned> partitions(FieldReader in) {
     int count = in.int32();
     var all = new ArrayList<Owned>();
     for (int i = 0; i < count; i++) {
@@ -123,7 +123,7 @@ public final class ConsumerProtocol {
     return all;
   }
 
-  private static void skipBytes(RecordReader in) {
+  private static void skipBytes(FieldReader in) {
     int size = in.int32();
     if (size > 0) {
       in.skip(size);
@@ -150,7 +150,7 @@ public final class ConsumerProtocol {
   public static Blob assignment(int version, PartitionSet assigned, Topics topics) {
     List<TopicId> known =
         assigned.topics().stream().filter(id -> topics.nameOf(id).isPresent()).toList();
-    var out = new RecordWriter().int16(Math.min(version, NEWEST)).int32(known.size());
+    var out = new FieldWriter().int16(Math.min(version, NEWEST)).int32(known.size());
     for (TopicId id : known) {
       List<Integer> partitions = assigned.partitionsOf(id);
       out.string(topics.nameOf(id).orElseThrow()).int32(partitions.size());

@@ -1,6 +1,6 @@
 package io.dure.group.consumer;
 
-import io.dure.wire.RecordWriter;
+import io.dure.codec.FieldWriter;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public final class Heartbeats {
     if (complaint.isPresent()) {
       return Optional.of(HeartbeatResponse.refused(WireError.INVALID_REQUEST, complaint.get()));
     }
-    if (texts(heartbeatRequest).anyMatch(text -> !RecordWriter.fits(text))) {
+    if (texts(heartbeatRequest).anyMatch(text -> !FieldWriter.fits(text))) {
       return Optional.of(
           HeartbeatResponse.refused(
               WireError.INVALID_REQUEST,

@@ -16,6 +16,14 @@ public record BatchSpan(ByteBuffer bytes, long from, long end, List<EpochHistory
     epochs = List.copyOf(epochs);
   }
 
+  /** Whether the offsets and epochs are as documented; for input from another node. */
+  public boolean isWellFormed() {
+    return bytes.hasRemaining()
+        && !epochs.isEmpty()
+        && epochs.getFirst().start() == from
+        && EpochHistory.ascend(epochs, end);
+  }
+
   public int sizeBytes() {
     return bytes.remaining();
   }

@@ -26,6 +26,25 @@ public record EpochHistory(List<Entry> entries, long start, long end) {
     Check.that(start <= end, "log start %d past its end %d", start, end);
   }
 
+  /** Whether the entries ascend and fit the start and the end; for input from another node. */
+  public boolean isWellFormed() {
+    return start >= 0
+        && (entries.isEmpty() || entries.getFirst().start() <= start)
+        && ascend(entries, end);
+  }
+
+  /** Whether epochs and starts ascend from 0, and all entries start before {@code end}. */
+  static boolean ascend(List<Entry> entries, long end) {
+    var previous = new Entry(-1, -1);
+    for (Entry entry : entries) {
+      if (entry.epoch() <= previous.epoch() || entry.start() <= previous.start()) {
+        return false;
+      }
+      previous = entry;
+    }
+    return previous.start() < end;
+  }
+
   /** An empty log whose next record has offset {@code start}. */
   public static EpochHistory emptyAt(long start) {
     return new EpochHistory(List.of(), start, start);

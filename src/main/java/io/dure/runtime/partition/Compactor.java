@@ -97,7 +97,7 @@ final class Compactor {
 
   private void askReplicas(ReplicaHost host) {
     awaitingReplicas = true;
-    CleanedEndRequest.lowestOfOthers(
+    CleanedEnds.lowestOfOthers(
         host,
         context,
         brokerRequests,

@@ -2,15 +2,13 @@ package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.base.TopicId;
 import io.dure.replication.Appointment;
 import io.dure.replication.ReplicaState;
 import io.dure.replication.Role;
+import io.dure.rpc.PeerRequest.AdoptedEpochs;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.BrokerRequests;
-import io.dure.runtime.peer.PeerApiKey;
 import io.dure.runtime.storage.ReplicaStates;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,12 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
  * Checks whether the epoch that this node leads is still the newest. Accessed only from the
- * partitions' event loop, but for {@link #response}.
+ * partitions' event loop, but for {@link #respond}.
  *
  * <p>Any leader, current or not, may serve committed records, but only the current one knows where
  * the log ends. Another leader may have replaced this one while it was paused or cut off. So this
@@ -35,16 +32,11 @@ import java.util.function.Consumer;
  * <p>All checks of one turn of the loop go to each node in one request.
  */
 public final class EpochChecks {
-  private static final int PARTITION_BYTES = 2 * Long.BYTES + Integer.BYTES;
-
   /** After so long without enough answers the client has to retry. */
   private static final long TIMEOUT_MS = 2_000;
 
   /** Bound of the partitions in requests under way. Beyond it clients have to retry. */
   private static final int MAX_UNDER_WAY = 100_000;
-
-  /** Stands for the epoch of a replica that is not on this node, or may have lost a promise. */
-  private static final int UNKNOWN = Integer.MAX_VALUE;
 
   /** The check of one partition in one turn of the loop. */
   private static final class Check {
@@ -132,27 +124,18 @@ public final class EpochChecks {
       List<Check> checks = partitions.stream().map(asked::get).toList();
       brokerRequests.request(
           node,
-          encode(partitions),
+          new AdoptedEpochs(partitions),
           deadlineMs,
           context.loop(),
-          answer -> answered(node, checks, answer),
-          () -> checks.forEach(this::onAnswered));
+          response -> onResponse(node, checks, response.map(it -> it.epochs()).orElse(List.of())));
     });
   }
 
-  /**
-   * Handles the epochs that a node has adopted. Nodes of releases without this request send no
-   * answer, and cannot object.
-   */
-  private void answered(NodeId node, List<Check> checks, Optional<ByteBuffer> answer) {
+  private void onResponse(NodeId node, List<Check> checks, List<Optional<Integer>> epochs) {
     for (int i = 0; i < checks.size(); i++) {
       Check check = checks.get(i);
-      int at = i * Integer.BYTES;
-      boolean agrees =
-          answer
-              .map(epochs -> epochs.getInt(epochs.position() + at) <= check.appointment.epoch())
-              .orElse(true);
-      if (agrees) {
+      if (i < epochs.size()
+          && epochs.get(i).filter(epoch -> epoch <= check.appointment.epoch()).isPresent()) {
         check.agreed.add(node);
         if (check.isConfirmed()) {
           check.complete(true);
@@ -170,39 +153,17 @@ public final class EpochChecks {
     }
   }
 
-  private static ByteBuffer encode(List<PartitionId> partitions) {
-    ByteBuffer encode =
-        ByteBuffer.allocate(Short.BYTES + partitions.size() * PARTITION_BYTES)
-            .putShort(PeerApiKey.EPOCHS);
-    for (PartitionId partition : partitions) {
-      UUID topic = partition.topic().value();
-      encode
-          .putLong(topic.getMostSignificantBits())
-          .putLong(topic.getLeastSignificantBits())
-          .putInt(partition.index());
-    }
-    return encode.flip();
-  }
-
   /**
-   * The answer to another node's request if it asks for epochs: one epoch per partition. Callable
-   * from any thread, because {@code states} has a new epoch before the replica tells anybody of it.
+   * Callable from any thread, because {@code states} has a new epoch before the replica reports it.
    */
-  public static Optional<ByteBuffer> response(ByteBuffer request, ReplicaStates states) {
-    ByteBuffer in = request.duplicate();
-    if (in.remaining() < Short.BYTES || in.getShort() != PeerApiKey.EPOCHS) {
-      return Optional.empty();
-    }
-    ByteBuffer epochs = ByteBuffer.allocate(in.remaining() / PARTITION_BYTES * Integer.BYTES);
-    while (epochs.hasRemaining()) {
-      var topic = new TopicId(new UUID(in.getLong(), in.getLong()));
-      epochs.putInt(epoch(states, new PartitionId(topic, in.getInt())));
-    }
-    return Optional.of(epochs.flip());
+  static AdoptedEpochs.Response respond(AdoptedEpochs request, ReplicaStates states) {
+    return new AdoptedEpochs.Response(
+        request.partitions().stream().map(states::of).map(EpochChecks::epoch).toList());
   }
 
-  private static int epoch(ReplicaStates states, PartitionId partition) {
-    ReplicaState state = states.of(partition);
-    return state.equals(ReplicaState.INITIAL) || state.isIncomplete() ? UNKNOWN : state.epoch();
+  private static Optional<Integer> epoch(ReplicaState state) {
+    return state.equals(ReplicaState.INITIAL) || state.isIncomplete()
+        ? Optional.empty()
+        : Optional.of(state.epoch());
   }
 }

@@ -4,14 +4,15 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.PartitionLog;
 import io.dure.replication.ReplicaEffect;
+import io.dure.rpc.PeerRequest.PrepareCopy;
 import io.dure.runtime.host.LoopContext;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
  * The followers to which a leader may send records from below its purged end: those that have
- * confirmed a {@link PrepareCopyRequest} with the current purged end. Accessed only from the
- * partition's event loop.
+ * confirmed a {@link PrepareCopy} with the current purged end. Accessed only from the partition's
+ * event loop.
  */
 final class PreparedCopies {
   private static final long TIMEOUT_MS = 5_000;
@@ -52,7 +53,7 @@ final class PreparedCopies {
     }
     // The follower might discard the only intact copy of the records that are damaged here.
     if (log.repair().damages().isEmpty()) {
-      request(wanted.to(), new PrepareCopyRequest(id, wanted.epoch(), purgedEnd));
+      request(wanted.to(), new PrepareCopy(id, wanted.epoch(), purgedEnd));
     }
     return false;
   }
@@ -62,7 +63,7 @@ final class PreparedCopies {
     attempts.remove(follower);
   }
 
-  private void request(NodeId follower, PrepareCopyRequest request) {
+  private void request(NodeId follower, PrepareCopy request) {
     var attempt = new Attempt(request.purgedEnd());
     attempts.put(follower, attempt);
     LoopContext context = loopReplicas.context();
@@ -70,11 +71,13 @@ final class PreparedCopies {
         .brokerRequests()
         .request(
             follower,
-            request.encode(),
+            request,
             context.clock().nowMs() + TIMEOUT_MS,
             context.loop(),
             response -> {
-              attempt.confirmed = PrepareCopyRequest.isReady(response);
+              // A node of the previous release has no response. It cannot prepare, and must catch
+              // up.
+              attempt.confirmed = response.map(PrepareCopy.Response::ready).orElse(true);
               if (!attempt.confirmed) {
                 attempts.remove(follower, attempt);
               }

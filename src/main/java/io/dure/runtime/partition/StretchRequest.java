@@ -2,6 +2,7 @@ package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
 import io.dure.log.Damage;
+import io.dure.rpc.PeerRequest;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.BrokerRequests;
 import java.io.ByteArrayOutputStream;
@@ -82,25 +83,27 @@ final class StretchRequest {
       notFound.run();
       return;
     }
+    PeerRequest<PeerRequest.Batches> request =
+        compacted
+            ? RepairRequests.compacted(host, nextOffset, damage.end())
+            : new PeerRequest.Repair(host.id(), nextOffset, damage.end(), false);
     brokerRequests.request(
         candidates.getFirst(),
-        compacted
-            ? CompactedRepairRequest.of(host, nextOffset, damage.end()).encode()
-            : new RepairRequest(host.id(), nextOffset, damage.end(), false).encode(),
+        request,
         context.clock().nowMs() + ANSWER_WITHIN_MS,
         context.loop(),
         this::onResponse);
   }
 
-  private void onResponse(Optional<ByteBuffer> answer) {
+  private void onResponse(Optional<PeerRequest.Batches> answer) {
     if (host.isClosed()) {
       notFound.run();
       return;
     }
     ByteBuffer batches =
         answer
-            .flatMap(bytes ->
-                compacted ? CompactedRepairRequest.accept(host, bytes) : Optional.of(bytes))
+            .filter(response -> !compacted || RepairRequests.inheritPurgedEnd(host, response))
+            .map(PeerRequest.Batches::batches)
             .orElseGet(() -> ByteBuffer.allocate(0));
     long end = Damage.endOf(nextOffset, batches);
     if (end > nextOffset && collected.size() <= MOST_BYTES) {

@@ -1,32 +1,43 @@
 package io.dure.runtime.peer;
 
 import io.dure.base.NodeId;
-import java.nio.ByteBuffer;
+import io.dure.rpc.TypedRequest;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Sends requests to single brokers. Callable from any thread. */
+/**
+ * Sends requests to the nodes of the cluster, including this one. Callable from any thread.
+ * Deadlines are monotonic, and callbacks run through {@code caller}.
+ */
 public interface BrokerRequests {
   /**
-   * Passes the response to {@code done}, an empty one if the broker has none, or runs {@code lost}
-   * when no response comes by the deadline; both through {@code caller}.
+   * Sends a request once. {@code done} gets the response, which is empty if the node has none.
+   * {@code lost} runs instead if the deadline passes, the node is unreachable or its process ends;
+   * the node may have executed the request nevertheless.
    */
-  void request(
+  <R> void request(
       NodeId to,
-      ByteBuffer request,
+      TypedRequest<R> request,
       long deadlineMs,
       Executor caller,
-      Consumer<Optional<ByteBuffer>> done,
+      Consumer<Optional<R>> done,
       Runnable lost);
 
   /** For callers to which a lost response is the same as an empty one. */
-  default void request(
+  default <R> void request(
       NodeId to,
-      ByteBuffer request,
+      TypedRequest<R> request,
       long deadlineMs,
       Executor caller,
-      Consumer<Optional<ByteBuffer>> done) {
+      Consumer<Optional<R>> done) {
     request(to, request, deadlineMs, caller, done, () -> done.accept(Optional.empty()));
   }
+
+  /**
+   * Sends a request to the active controller, and repeats it until a controller responds. The
+   * response is empty if the deadline passes first.
+   */
+  <R> void requestController(
+      TypedRequest<R> request, long deadlineMs, Executor caller, Consumer<Optional<R>> done);
 }

@@ -1,11 +1,12 @@
 package io.dure.server.secure;
 
 import io.dure.pki.Authorities;
-import io.dure.runtime.peer.PeerApiKey;
-import io.dure.runtime.peer.RpcHandler;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.PeerRequest.Authorities.Rejected;
+import io.dure.rpc.PeerRequest.Authorities.Response;
+import io.dure.rpc.PeerRequest.Authorities.Trusted;
+import io.dure.runtime.peer.RequestHandlers;
 import io.dure.server.secure.NodeSecurity.CertificateUse;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Collection;
 import java.util.Optional;
@@ -15,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers nodes that ask which certificate authorities this node trusts, or have it trust others,
- * and passes all their other requests on.
+ * Handles {@link PeerRequest.Authorities}.
  *
  * @param allowsPlaintext whether nodes may connect without TLS: then no private key is told
  * @param hosts the names and addresses by which this node is reached
@@ -25,42 +25,32 @@ public record AuthorityRequests(
     NodeSecurity security,
     boolean allowsPlaintext,
     Supplier<? extends Collection<String>> hosts,
-    CertificateUse certificates,
-    RpcHandler others)
-    implements RpcHandler {
+    CertificateUse certificates)
+    implements RequestHandlers.Handler<PeerRequest.Authorities, Response> {
   private static final Logger log = LoggerFactory.getLogger(AuthorityRequests.class);
 
   @Override
-  public void handle(ByteBuffer request, Consumer<Optional<ByteBuffer>> answer) {
-    if (request.remaining() < 2 || request.getShort(request.position()) != PeerApiKey.AUTHORITIES) {
-      others.handle(request, answer);
-      return;
-    }
-    ByteBuffer bytes = request.duplicate().position(request.position() + 2);
-    String text = StandardCharsets.UTF_8.decode(bytes).toString();
-    Thread.ofVirtual()
-        .start(() -> answer.accept(Optional.of(StandardCharsets.UTF_8.encode(answer(text)))));
+  public void handle(PeerRequest.Authorities request, Consumer<Optional<Response>> respond) {
+    Thread.ofVirtual().start(() -> respond.accept(Optional.of(response(request.replacement()))));
   }
 
-  /**
-   * Returns the authorities in force, or the reason why they are not told or taken.
-   *
-   * @param text authorities to take; empty to change nothing
-   */
-  private String answer(String text) {
+  private Response response(Optional<String> replacement) {
     if (allowsPlaintext) {
-      return "it also takes connections without TLS; start it without ssl.allow.plaintext";
+      return new Rejected(
+          "it also takes connections without TLS; start it without ssl.allow.plaintext");
     }
     try {
-      Optional<String> refusal =
-          text.isEmpty()
+      Optional<String> rejection =
+          replacement.isEmpty()
               ? Optional.empty()
-              : security.take(Authorities.read(text), hosts.get(), certificates);
+              : security.take(Authorities.read(replacement.get()), hosts.get(), certificates);
       Authorities now = security.authorities();
-      return refusal.isPresent() ? refusal.get() : now.keyPem() + now.certificatePem();
+      return rejection.isPresent()
+          ? new Rejected(rejection.get())
+          : new Trusted(now.keyPem() + now.certificatePem());
     } catch (GeneralSecurityException | RuntimeException e) {
       log.error("a request about certificate authorities failed", e);
-      return "it fails: " + e;
+      return new Rejected("it fails: " + e);
     }
   }
 }

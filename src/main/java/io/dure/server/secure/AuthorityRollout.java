@@ -7,9 +7,10 @@ import io.dure.broker.NodeClient;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.metadata.ClusterImage;
 import io.dure.pki.Authorities;
-import io.dure.runtime.peer.PeerApiKey;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.PeerRequest.Authorities.Rejected;
+import io.dure.rpc.PeerRequest.Authorities.Response;
+import io.dure.rpc.PeerRequest.Authorities.Trusted;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class AuthorityRollout implements CertificateAuthorities {
   @Override
   public synchronized Answer take(Step step, String name) {
     try {
-      Told told = ask("", ONCE, ANSWER_MS);
+      Told told = ask(Optional.empty(), ONCE, ANSWER_MS);
       if (step == Step.SHOW) {
         return shown(told);
       }
@@ -77,7 +78,7 @@ public final class AuthorityRollout implements CertificateAuthorities {
           };
       Told after =
           ask(
-              next.keyPem() + next.certificatePem(),
+              Optional.of(next.keyPem() + next.certificatePem()),
               step == Step.DROP ? DROP_ATTEMPTS_MS : ONCE,
               APPLY_MS);
       return after.missing().isEmpty()
@@ -97,16 +98,16 @@ public final class AuthorityRollout implements CertificateAuthorities {
    * @param authorities to take, as PEM text; empty to change nothing
    * @param attemptsMs when the request is sent to a node that has not responded yet
    */
-  private Told ask(String authorities, List<Long> attemptsMs, long timeoutMs) {
-    byte[] text = authorities.getBytes(StandardCharsets.UTF_8);
-    var answers = new ConcurrentHashMap<NodeId, Optional<ByteBuffer>>();
+  private Told ask(Optional<String> authorities, List<Long> attemptsMs, long timeoutMs) {
+    var request = new PeerRequest.Authorities(authorities);
+    var answers = new ConcurrentHashMap<NodeId, Optional<Response>>();
     List<Thread> threads =
         image.get().brokers().stream()
             .map(broker ->
                 Thread.ofVirtual()
                     .start(() ->
                         answers.put(
-                            broker.node(), answer(broker.node(), text, attemptsMs, timeoutMs))))
+                            broker.node(), answer(broker.node(), request, attemptsMs, timeoutMs))))
             .toList();
     for (Thread each : threads) {
       try {
@@ -117,28 +118,29 @@ public final class AuthorityRollout implements CertificateAuthorities {
     }
     var told = new Told(new TreeMap<>(), new TreeMap<>());
     answers.forEach((node, answer) -> {
-      String said = answer.map(bytes -> StandardCharsets.UTF_8.decode(bytes).toString()).orElse("");
-      try {
-        told.nodes().put(node.value(), Authorities.read(said));
-      } catch (GeneralSecurityException noAuthorities) {
-        told.missing().put(node.value(), said);
+      switch (answer.orElse(new Rejected(""))) {
+        case Rejected(String reason) -> told.missing().put(node.value(), reason);
+        case Trusted(String pem) -> {
+          try {
+            told.nodes().put(node.value(), Authorities.read(pem));
+          } catch (GeneralSecurityException e) {
+            told.missing().put(node.value(), "it has authorities that this node cannot read");
+          }
+        }
       }
     });
     return told;
   }
 
-  private Optional<ByteBuffer> answer(
-      NodeId node, byte[] text, List<Long> attemptsMs, long timeoutMs) {
-    ByteBuffer request =
-        ByteBuffer.allocate(2 + text.length).putShort(PeerApiKey.AUTHORITIES).put(text).flip();
-    var first = new CompletableFuture<Optional<ByteBuffer>>();
+  private Optional<Response> answer(
+      NodeId node, PeerRequest.Authorities request, List<Long> attemptsMs, long timeoutMs) {
+    var first = new CompletableFuture<Optional<Response>>();
     for (long atMs : attemptsMs) {
       // Earlier attempts stay open: the node may only be slow.
       CompletableFuture.delayedExecutor(atMs, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
           .execute(() -> {
             if (!first.isDone()) {
-              Optional<ByteBuffer> response =
-                  client.answer(node, request.duplicate(), timeoutMs - atMs);
+              Optional<Response> response = client.request(node, request, timeoutMs - atMs);
               if (response.isPresent() || atMs == attemptsMs.getLast()) {
                 first.complete(response);
               }

@@ -1,13 +1,12 @@
 package io.dure.server.secure;
 
 import io.dure.broker.request.Cluster;
-import io.dure.broker.security.JoinTokenRpc;
-import io.dure.controller.Command;
 import io.dure.controller.CommandResult.Result;
+import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.SecurityLevel;
+import io.dure.rpc.PeerRequest.ChangeJoinToken;
 import io.dure.wire.WireError;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,27 +19,29 @@ record JoinTokenRecorder(Cluster cluster) {
   private static final long GRACE_MS = 1_000;
 
   /** Returns the controller's decision; empty if there was none in time. */
-  Optional<Result> record(Command.JoinTokenEvent event, JoinTokenImage token) {
+  Optional<Result> record(JoinTokenEvent event, JoinTokenImage token) {
     if (!cluster.hasCaughtUp()) {
       return Optional.empty();
     }
     Optional<String> obstacle = SecurityLevel.EXTENDED.obstacle(cluster.image());
     if (obstacle.isPresent()) {
       // The controller may not know the request, and no limit or revocation has been recorded.
-      boolean needsRecord = token.isLimited() || event == Command.JoinTokenEvent.REVOKE;
+      boolean needsRecord = token.isLimited() || event == JoinTokenEvent.REVOKE;
       return Optional.of(
           needsRecord ? new Result(WireError.UNSUPPORTED_VERSION, obstacle) : Result.DONE);
     }
-    var response = new CompletableFuture<Optional<ByteBuffer>>();
-    cluster.requestController(
-        JoinTokenRpc.request(new Command.ChangeJoinToken(event, token, cluster.wallMs())),
-        cluster.nowMs() + TIMEOUT_MS,
-        Runnable::run,
-        response::complete);
+    var response = new CompletableFuture<Optional<ChangeJoinToken.Response>>();
+    cluster
+        .requests()
+        .requestController(
+            new ChangeJoinToken(event, token, cluster.wallMs()),
+            cluster.nowMs() + TIMEOUT_MS,
+            Runnable::run,
+            response::complete);
     return response
         .completeOnTimeout(Optional.empty(), TIMEOUT_MS + GRACE_MS, TimeUnit.MILLISECONDS)
         .join()
-        .map(JoinTokenRpc::result)
+        .map(it -> new Result(WireError.of(it.errorCode()), it.message()))
         .filter(result -> result.error() != WireError.NOT_CONTROLLER);
   }
 }

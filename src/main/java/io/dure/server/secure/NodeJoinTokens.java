@@ -4,8 +4,8 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
-import io.dure.controller.Command.JoinTokenEvent;
 import io.dure.controller.CommandResult.Result;
+import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;

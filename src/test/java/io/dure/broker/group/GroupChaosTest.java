@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
 import io.dure.broker.coordinator.CoordinatorReply;
+import io.dure.codec.Blob;
 import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupCommand.OffsetToCommit;
@@ -13,7 +14,6 @@ import io.dure.group.OffsetReader;
 import io.dure.group.Protocol;
 import io.dure.sim.Seeds;
 import io.dure.sim.SimNode;
-import io.dure.wire.Blob;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.log.segment.LogSlice;
 import io.dure.replication.ReplicaMessage;
+import io.dure.rpc.PeerRequest.CompactedRepair;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
 import org.junit.jupiter.api.Test;
@@ -250,9 +251,13 @@ class CompactedReplicasTest {
     LoopReplicas responder = cluster.nodes.node(TWO).shards().getFirst();
     long purgedEnd = cluster.log(TWO).purgeGuard().purgedEnd();
 
-    assertThat(new CompactedRepairRequest(cluster.partition, 4, 5, 0, 0).respond(responder))
+    assertThat(
+            RepairRequests.respondCompacted(
+                new CompactedRepair(cluster.partition, 4, 5, 0, 0), responder))
         .isEmpty();
-    assertThat(new CompactedRepairRequest(cluster.partition, 4, 5, purgedEnd, 0).respond(responder))
+    assertThat(
+            RepairRequests.respondCompacted(
+                new CompactedRepair(cluster.partition, 4, 5, purgedEnd, 0), responder))
         .isPresent();
   }
 }

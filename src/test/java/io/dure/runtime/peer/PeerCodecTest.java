@@ -10,9 +10,10 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.codec.FieldWriter;
+import io.dure.codec.MalformedData;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.EpochHistory;
-import io.dure.metadata.Feature;
 import io.dure.quorum.QuorumMessage;
 import io.dure.replication.ReplicaMessage;
 import java.nio.ByteBuffer;
@@ -32,32 +33,43 @@ class PeerCodecTest {
   private final Random random = new Random(42);
 
   @Test
-  void everyMessageComesOutAsItWentIn() throws MalformedFrame {
+  void everyMessageComesOutAsItWentIn() {
     for (int round = 0; round < 500; round++) {
       for (int kind = 0; kind < KINDS; kind++) {
         PeerMessage message = message(kind);
-        assertThat(PeerCodec.decode(bytes(List.of(message)))).containsExactly(message);
+        assertThat(PeerCodec.INSTANCE.decode(bytes(List.of(message)))).containsExactly(message);
       }
     }
   }
 
   @Test
-  void aFrameKeepsTheOrderOfItsMessages() throws MalformedFrame {
+  void aFrameKeepsTheOrderOfItsMessages() {
     List<PeerMessage> messages =
         IntStream.range(0, 200).mapToObj(_ -> message(random.nextInt(KINDS))).toList();
 
-    assertThat(PeerCodec.decode(bytes(messages))).isEqualTo(messages);
+    assertThat(PeerCodec.INSTANCE.decode(bytes(messages))).isEqualTo(messages);
   }
 
   @Test
-  void aSizeIsNeverFarBelowWhatAMessageTakes() {
-    for (int round = 0; round < 500; round++) {
-      for (int kind = 0; kind < KINDS; kind++) {
-        PeerMessage message = message(kind);
-        assertThat(PeerCodec.sizeBytes(message))
-            .as("%s", message)
-            .isGreaterThanOrEqualTo(bytes(List.of(message)).remaining() - 200);
-      }
+  void messageOfALaterReleaseIsSkipped() {
+    PeerMessage known = message(0);
+    var frame = new FieldWriter();
+    frame.sized(() -> frame.varint(9_999).text("fields of a later release"));
+    frame.raw(bytes(List.of(known)));
+    assertThat(PeerCodec.INSTANCE.decode(frame.toBuffer())).containsExactly(known);
+  }
+
+  @Test
+  void contradictoryOffsetsAreRejected() {
+    var epochs = List.of(new EpochHistory.Entry(2, 5), new EpochHistory.Entry(1, 6));
+    var span = new BatchSpan(ByteBuffer.allocate(1), 5, 9, epochs);
+    for (PeerMessage message :
+        List.of(
+            replication(new ReplicaMessage.Append(2, span, 0)),
+            replication(new ReplicaMessage.Begin(2, new EpochHistory(epochs, 5, 9))),
+            new PeerMessage.Snapshot(1, 1, 1, 10, 8, ByteBuffer.allocate(3)),
+            new PeerMessage.Loads(List.of(new PeerMessage.LoadOf(partition(), -1, 0))))) {
+      assertThatMalformed(bytes(List.of(message)));
     }
   }
 
@@ -72,25 +84,12 @@ class PeerCodecTest {
     }
   }
 
-  @Test
-  void earlierReleaseReceivesOnlyMessageTypesThatItKnows() throws MalformedFrame {
-    PeerDialect earlier = PeerDialect.of(List.of(Feature.DURABILITY_VERSION.range()));
-    for (int round = 0; round < 50; round++) {
-      for (int kind = 0; kind < KINDS; kind++) {
-        List<PeerMessage> translated = earlier.translate(List.of(message(kind)));
-        assertThat((int) bytes(translated).get(0)).isBetween(1, 27);
-        assertThat(PeerCodec.decode(bytes(translated))).isEqualTo(translated);
-      }
-    }
-    assertThat(PeerDialect.of(Feature.supported())).isEqualTo(PeerDialect.LATEST);
-  }
-
   private Assurance assurance() {
     return Assurance.values()[random.nextInt(Assurance.values().length)];
   }
 
   private static void assertThatMalformed(ByteBuffer frame) {
-    assertThatCode(() -> PeerCodec.decode(frame)).isInstanceOf(MalformedFrame.class);
+    assertThatCode(() -> PeerCodec.INSTANCE.decode(frame)).isInstanceOf(MalformedData.class);
   }
 
   @Test
@@ -103,9 +102,9 @@ class PeerCodecTest {
       assertThatCode(
               () -> {
                 try {
-                  PeerCodec.decode(ByteBuffer.wrap(bytes));
-                } catch (MalformedFrame expected) {
-                  assertThat(expected).hasMessageStartingWith("peer frame");
+                  PeerCodec.INSTANCE.decode(ByteBuffer.wrap(bytes));
+                } catch (MalformedData expected) {
+                  assertThat(expected).message().isNotBlank();
                 }
               })
           .doesNotThrowAnyException();
@@ -113,7 +112,7 @@ class PeerCodecTest {
   }
 
   private static ByteBuffer bytes(List<PeerMessage> messages) {
-    List<ByteBuffer> parts = PeerCodec.encode(messages);
+    List<ByteBuffer> parts = PeerCodec.INSTANCE.encode(messages);
     ByteBuffer all = ByteBuffer.allocate(parts.stream().mapToInt(ByteBuffer::remaining).sum());
     parts.forEach(all::put);
     return all.flip();

@@ -211,15 +211,15 @@ class NodeServicesTest {
   }
 
   private static void answersWithItsName(SimNode node) {
-    node.node()
-        .setControllerRequestHandler((_, answer) ->
-            answer.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
+    node.onControllerRequest(
+        (_, answer) -> answer.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
   }
 
   private Optional<String> ask(NodeId asker) {
     Pending<Optional<ByteBuffer>> answer = new Pending<>();
     cluster
-        .node(asker)
+        .sim(asker)
+        .cluster()
         .requestController(
             ByteBuffer.wrap(bytes("?")),
             cluster.scheduler().nowMs() + 5_000,
@@ -254,7 +254,7 @@ class NodeServicesTest {
   void whoGetsNoAnswerIsToldSoWhenTheTimeIsOver() {
     start();
     NodeId asked = new NodeId(2);
-    cluster.node(asked).setBrokerRequestHandler((_, _) -> {});
+    cluster.sim(asked).onKafkaRequest((_, _) -> {});
     long began = cluster.scheduler().nowMs();
 
     assertThat(askNode(N1, asked, 300).get()).isEmpty();
@@ -262,15 +262,15 @@ class NodeServicesTest {
   }
 
   private static void answersAsItself(SimNode node) {
-    node.node()
-        .setBrokerRequestHandler((_, answer) ->
-            answer.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
+    node.onKafkaRequest(
+        (_, answer) -> answer.accept(Optional.of(ByteBuffer.wrap(bytes(node.id().toString())))));
   }
 
   private Pending<Optional<String>> askNode(NodeId asker, NodeId asked, long withinMs) {
     Pending<Optional<String>> answer = new Pending<>();
     cluster
-        .node(asker)
+        .sim(asker)
+        .cluster()
         .requestBroker(
             asked,
             ByteBuffer.wrap(bytes("?")),

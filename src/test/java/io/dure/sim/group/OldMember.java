@@ -1,13 +1,13 @@
 package io.dure.sim.group;
 
+import io.dure.codec.Blob;
+import io.dure.codec.FieldWriter;
 import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.MemberRef;
 import io.dure.group.Protocol;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.PartitionSet;
-import io.dure.wire.Blob;
-import io.dure.wire.RecordWriter;
 import io.dure.wire.WireError;
 import java.util.HashMap;
 import java.util.List;
@@ -141,7 +141,7 @@ final class OldMember implements GroupMember {
   }
 
   private Blob subscription() {
-    var out = new RecordWriter().int16(1).int32(topics.size());
+    var out = new FieldWriter().int16(1).int32(topics.size());
     topics.forEach(out::string);
     out.int32(-1);
     Map<String, List<Integer>> byName = world.named(owned);

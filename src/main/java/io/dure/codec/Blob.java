@@ -1,4 +1,4 @@
-package io.dure.wire;
+package io.dure.codec;
 
 import java.util.Arrays;
 

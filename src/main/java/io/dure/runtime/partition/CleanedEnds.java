@@ -1,24 +1,21 @@
 package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
-import io.dure.base.PartitionId;
+import io.dure.rpc.PeerRequest.CleanedEnd;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.peer.BrokerRequests;
-import io.dure.runtime.peer.PeerApiKey;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/**
- * Asks a replica for the offset (exclusive) to which it has compacted its log. The response is that
- * offset, or nothing if the node has no such replica or runs an earlier release.
- */
-record CleanedEndRequest(PartitionId partition) implements ReplicaRequest {
+/** Both sides of {@link CleanedEnd}. */
+final class CleanedEnds {
   /** The compactions of an event loop wait at most this long for the responses. */
   private static final long TIMEOUT_MS = 1_000;
+
+  private CleanedEnds() {}
 
   /**
    * Passes the lowest cleaned end of the other replicas, learners included, to {@code done}: 0 if
@@ -40,15 +37,11 @@ record CleanedEndRequest(PartitionId partition) implements ReplicaRequest {
     for (NodeId other : others) {
       brokerRequests.request(
           other,
-          ReplicaRequest.header(PeerApiKey.CLEANED_END, host.id(), 0).flip(),
+          new CleanedEnd(host.id()),
           context.clock().nowMs() + TIMEOUT_MS,
           context.loop(),
           response -> {
-            ends.add(
-                response
-                    .filter(bytes -> bytes.remaining() == Long.BYTES)
-                    .map(bytes -> bytes.getLong(bytes.position()))
-                    .orElse(0L));
+            ends.add(response.map(CleanedEnd.Response::offset).orElse(0L));
             if (ends.size() == others.size()) {
               done.accept(Collections.min(ends));
             }
@@ -56,10 +49,9 @@ record CleanedEndRequest(PartitionId partition) implements ReplicaRequest {
     }
   }
 
-  @Override
-  public Optional<ByteBuffer> respond(LoopReplicas replicas) {
+  static Optional<CleanedEnd.Response> respond(CleanedEnd request, LoopReplicas replicas) {
     return replicas
-        .host(partition)
-        .map(host -> ByteBuffer.allocate(Long.BYTES).putLong(0, host.log().cleanedEnd()));
+        .host(request.partition())
+        .map(host -> new CleanedEnd.Response(host.log().cleanedEnd()));
   }
 }

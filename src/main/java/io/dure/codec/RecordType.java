@@ -1,0 +1,110 @@
+package io.dure.codec;
+
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * A record: its untagged fields, the number of tagged fields that differ from their absent value,
+ * and the tag, size and value of each of those.
+ */
+final class RecordType implements FieldType {
+  private record Field(int index, Method accessor, FieldType type) {
+    Object of(Object record) {
+      try {
+        return Objects.requireNonNull(accessor.invoke(record), accessor.getName());
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException("cannot read " + accessor, e);
+      }
+    }
+  }
+
+  private final Constructor<?> constructor;
+  private final List<Field> untagged = new ArrayList<>();
+  private final Map<Integer, Field> tagged = new TreeMap<>();
+
+  /** The constructor's arguments before anything is read. */
+  private final Object[] absentValues;
+
+  RecordType(Class<?> type) {
+    if (!type.isRecord()) {
+      throw new IllegalArgumentException(type + " cannot be encoded");
+    }
+    RecordComponent[] components = type.getRecordComponents();
+    absentValues = new Object[components.length];
+    Class<?>[] parameters = new Class<?>[components.length];
+    for (int i = 0; i < components.length; i++) {
+      parameters[i] = components[i].getType();
+      add(i, components[i]);
+    }
+    try {
+      constructor = type.getDeclaredConstructor(parameters);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException(type + " has no canonical constructor", e);
+    }
+    constructor.setAccessible(true);
+  }
+
+  private void add(int index, RecordComponent component) {
+    var field =
+        new Field(index, component.getAccessor(), FieldTypes.of(component.getGenericType()));
+    field.accessor.setAccessible(true);
+    Tag tag = component.getAnnotation(Tag.class);
+    if (tag == null) {
+      untagged.add(field);
+    } else if (field.type.absentValue().isEmpty()) {
+      throw new IllegalArgumentException(field.accessor + " is tagged, so make it an Optional");
+    } else if (tagged.put(tag.value(), field) != null) {
+      throw new IllegalArgumentException(field.accessor + " repeats the tag " + tag.value());
+    } else {
+      absentValues[index] = field.type.absentValue().orElseThrow();
+    }
+  }
+
+  @Override
+  public void write(Object record, FieldWriter out) {
+    for (Field field : untagged) {
+      field.type.write(field.of(record), out);
+    }
+    if (tagged.isEmpty()) {
+      out.varint(0);
+      return;
+    }
+    Map<Integer, Field> present = new TreeMap<>(tagged);
+    present.values().removeIf(field -> field.of(record).equals(absentValues[field.index]));
+    out.varint(present.size());
+    present.forEach(
+        (tag, field) -> out.varint(tag).sized(() -> field.type.write(field.of(record), out)));
+  }
+
+  @Override
+  public Object read(FieldReader in) {
+    Object[] values = absentValues.clone();
+    for (Field field : untagged) {
+      values[field.index] = field.type.read(in);
+    }
+    for (int i = in.count(); i > 0; i--) {
+      Field field = tagged.get(in.varint());
+      var value = new FieldReader(in.slice(in.int32()));
+      if (field != null) {
+        values[field.index] = field.type.read(value);
+        value.requireEnd();
+      }
+    }
+    try {
+      return constructor.newInstance(values);
+    } catch (InvocationTargetException e) {
+      throw new MalformedData(
+          "invalid %s: %s"
+              .formatted(constructor.getDeclaringClass().getSimpleName(), e.getCause()));
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot call " + constructor, e);
+    }
+  }
+}

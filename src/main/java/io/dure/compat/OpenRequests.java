@@ -1,0 +1,41 @@
+package io.dure.compat;
+
+import io.dure.compat.Protocol10Requests.Translation;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.UnaryOperator;
+
+/**
+ * The translations for the responses that are due, because a response of {@link Protocol10} does
+ * not state its type. Request ids start at a random 63-bit number in each process, so one table
+ * serves all peers. Thread-safe.
+ */
+final class OpenRequests {
+  /** Far above the requests that a node has in flight. The oldest entries are of lost requests. */
+  private static final int MAX_ENTRIES = 20_000;
+
+  private final SequencedMap<Long, UnaryOperator<ByteBuffer>> responses = new LinkedHashMap<>();
+
+  /** Returns the translated request. */
+  synchronized ByteBuffer open(long id, Translation translation) {
+    responses.putLast(id, translation.response());
+    if (responses.size() > MAX_ENTRIES) {
+      responses.pollFirstEntry();
+    }
+    return translation.request();
+  }
+
+  /**
+   * Returns the translated response; empty if it is empty or its request is unknown. The entry
+   * stays, because a request to the controller may be repeated and a frame may be encoded twice.
+   */
+  Optional<ByteBuffer> translate(long id, Optional<ByteBuffer> response) {
+    return response.flatMap(bytes -> find(id).map(translation -> translation.apply(bytes)));
+  }
+
+  private synchronized Optional<UnaryOperator<ByteBuffer>> find(long id) {
+    return Optional.ofNullable(responses.get(id));
+  }
+}

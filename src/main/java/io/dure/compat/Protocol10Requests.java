@@ -1,0 +1,152 @@
+package io.dure.compat;
+
+import static io.dure.compat.Protocol10Fields.partition;
+
+import io.dure.base.PartitionId;
+import io.dure.codec.FieldReader;
+import io.dure.codec.FieldWriter;
+import io.dure.rpc.PeerRequest;
+import io.dure.rpc.PeerRequest.AdoptedEpochs;
+import io.dure.rpc.PeerRequest.Authorities;
+import io.dure.rpc.PeerRequest.ConsoleQuery;
+import io.dure.rpc.PeerRequest.Kafka;
+import io.dure.rpc.RequestCodec;
+import io.dure.rpc.TypedRequest;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * Translates between typed requests and their forms in {@link Protocol10}. There a request is one
+ * of Kafka's protocol, or has a negative number in place of the API key.
+ */
+final class Protocol10Requests {
+  /** No release has this key, so the node sends an empty response. */
+  private static final short UNSUPPORTED = -1;
+
+  private static final short CONSOLE = -2;
+  private static final short EPOCHS = -3;
+  private static final short RECORDS_AS_WRITTEN = -4;
+  private static final short RECORDS_AS_COMPACTED = -5;
+  private static final short AUTHORITIES = -6;
+
+  private static final int UNKNOWN_EPOCH = Integer.MAX_VALUE;
+
+  /** A request in the other form, and the translation of its response back. */
+  record Translation(ByteBuffer request, UnaryOperator<ByteBuffer> response) {}
+
+  private Protocol10Requests() {}
+
+  /** Translates an encoded typed request for a node of the previous release. */
+  static Translation outgoing(ByteBuffer typed) {
+    TypedRequest<?> request = RequestCodec.decode(typed);
+    return switch (request) {
+      case Kafka kafka -> toOld(kafka, kafka.request(), Kafka.Response::new);
+      case AdoptedEpochs epochs -> {
+        var out = new FieldWriter().int16(EPOCHS);
+        epochs.partitions().forEach(each -> partition(out, each));
+        yield toOld(epochs, out.toBuffer(), Protocol10Requests::readEpochs);
+      }
+      case PeerRequest.Repair repair -> {
+        var out =
+            new FieldWriter().int16(repair.compacted() ? RECORDS_AS_COMPACTED : RECORDS_AS_WRITTEN);
+        partition(out, repair.partition()).int64(repair.from()).int64(repair.end());
+        yield toOld(repair, out.toBuffer(), batches -> new PeerRequest.Batches(batches, 0));
+      }
+      case Authorities authorities ->
+          toOld(
+              authorities,
+              textRequest(AUTHORITIES, authorities.replacement().orElse("")),
+              Protocol10Requests::readAuthorities);
+      case ConsoleQuery query ->
+          toOld(
+              query,
+              textRequest(CONSOLE, query.query()),
+              bytes -> new ConsoleQuery.Response(utf8(bytes)));
+      default -> new Translation(textRequest(UNSUPPORTED, ""), UnaryOperator.identity());
+    };
+  }
+
+  /** Translates the request of a node of the previous release. */
+  static Translation incoming(ByteBuffer old) {
+    var in = new FieldReader(old);
+    short key = in.int16();
+    return switch (key) {
+      case EPOCHS -> {
+        List<PartitionId> partitions = new ArrayList<>();
+        while (in.remaining() > 0) {
+          partitions.add(partition(in));
+        }
+        yield toTyped(new AdoptedEpochs(partitions), Protocol10Requests::writeEpochs);
+      }
+      case RECORDS_AS_WRITTEN, RECORDS_AS_COMPACTED ->
+          toTyped(
+              new PeerRequest.Repair(
+                  partition(in), in.int64(), in.int64(), key == RECORDS_AS_COMPACTED),
+              PeerRequest.Batches::batches);
+      case AUTHORITIES ->
+          toTyped(
+              new Authorities(Optional.of(in.utf8(in.remaining())).filter(pem -> !pem.isEmpty())),
+              Protocol10Requests::writeAuthorities);
+      case CONSOLE ->
+          toTyped(
+              new ConsoleQuery(in.utf8(in.remaining())),
+              response -> StandardCharsets.UTF_8.encode(response.text()));
+      default -> toTyped(new Kafka(old), Kafka.Response::body);
+    };
+  }
+
+  /** The translation keeps the type of the request only, because the request may be large. */
+  static <R> Translation toOld(
+      TypedRequest<R> request, ByteBuffer old, Function<ByteBuffer, R> read) {
+    var schema = RequestCodec.responseSchema(request);
+    return new Translation(old, bytes -> schema.encode(read.apply(bytes)));
+  }
+
+  static <R> Translation toTyped(TypedRequest<R> request, Function<R, ByteBuffer> write) {
+    var schema = RequestCodec.responseSchema(request);
+    return new Translation(
+        RequestCodec.encode(request), bytes -> write.apply(schema.decode(bytes)));
+  }
+
+  private static AdoptedEpochs.Response readEpochs(ByteBuffer bytes) {
+    List<Optional<Integer>> epochs = new ArrayList<>();
+    for (var in = new FieldReader(bytes); in.remaining() > 0; ) {
+      epochs.add(Optional.of(in.int32()).filter(epoch -> epoch != UNKNOWN_EPOCH));
+    }
+    return new AdoptedEpochs.Response(epochs);
+  }
+
+  private static ByteBuffer writeEpochs(AdoptedEpochs.Response response) {
+    var out = new FieldWriter();
+    response.epochs().forEach(epoch -> out.int32(epoch.orElse(UNKNOWN_EPOCH)));
+    return out.toBuffer();
+  }
+
+  private static Authorities.Response readAuthorities(ByteBuffer bytes) {
+    String text = utf8(bytes);
+    return text.contains("-----BEGIN ")
+        ? new Authorities.Trusted(text)
+        : new Authorities.Rejected(text);
+  }
+
+  private static ByteBuffer writeAuthorities(Authorities.Response response) {
+    return StandardCharsets.UTF_8.encode(
+        switch (response) {
+          case Authorities.Trusted(String pem) -> pem;
+          case Authorities.Rejected(String reason) -> reason;
+        });
+  }
+
+  private static ByteBuffer textRequest(short key, String text) {
+    return new FieldWriter().int16(key).raw(text.getBytes(StandardCharsets.UTF_8)).toBuffer();
+  }
+
+  private static String utf8(ByteBuffer bytes) {
+    return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
+  }
+}

@@ -1,0 +1,115 @@
+package io.dure.rpc;
+
+import io.dure.base.PartitionId;
+import io.dure.codec.Id;
+import io.dure.metadata.JoinTokenEvent;
+import io.dure.metadata.JoinTokenImage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+/** The requests that only nodes send to each other. Their ids are below 100. */
+public sealed interface PeerRequest<R> extends TypedRequest<R> {
+  /** A request of Kafka's protocol, with its header. */
+  @Id(1)
+  record Kafka(ByteBuffer request) implements PeerRequest<Kafka.Response> {
+    public record Response(ByteBuffer body) {}
+  }
+
+  /** Requests the epochs that the node's replicas have adopted. */
+  @Id(2)
+  record AdoptedEpochs(List<PartitionId> partitions)
+      implements PeerRequest<AdoptedEpochs.Response> {
+    /**
+     * One epoch for each partition; empty if the replica is not on the node, or may have lost its
+     * epoch.
+     */
+    public record Response(List<Optional<Integer>> epochs) {}
+  }
+
+  /**
+   * Requests about 1 MiB of committed batches, from {@code from} (inclusive) to {@code end}
+   * (exclusive), to repair a damaged log.
+   *
+   * @param compacted whether any compacted batches are accepted; only the previous release sets it
+   */
+  @Id(3)
+  record Repair(PartitionId partition, long from, long end, boolean compacted)
+      implements PeerRequest<Batches> {}
+
+  /**
+   * As {@link Repair}, for compacted batches that fit between the records that the sender keeps.
+   *
+   * @param compactedEnd how far (exclusive) the sender's log is compacted
+   * @param touchedEnd compaction has removed nothing of the sender's log from this offset on
+   */
+  @Id(4)
+  record CompactedRepair(
+      PartitionId partition, long from, long end, long compactedEnd, long touchedEnd)
+      implements PeerRequest<Batches> {}
+
+  /**
+   * Record batches for a repair.
+   *
+   * @param purgedEnd tombstones or markers below this offset may be missing from them
+   */
+  record Batches(ByteBuffer batches, long purgedEnd) {}
+
+  /** Requests the offset (exclusive) to which a replica has compacted its log. */
+  @Id(5)
+  record CleanedEnd(PartitionId partition) implements PeerRequest<CleanedEnd.Response> {
+    public record Response(long offset) {}
+  }
+
+  /** The leader of {@code epoch} announces records from below its purged end to a follower. */
+  @Id(6)
+  record PrepareCopy(PartitionId partition, int epoch, long purgedEnd)
+      implements PeerRequest<PrepareCopy.Response> {
+    public record Response(boolean ready) {}
+  }
+
+  /**
+   * Has the controller record the creation, a use or the revocation of a join token.
+   *
+   * @param token its state if the cluster has no record of it yet
+   */
+  @Id(7)
+  record ChangeJoinToken(JoinTokenEvent event, JoinTokenImage token, long wallMs)
+      implements PeerRequest<ChangeJoinToken.Response> {
+    public record Response(short errorCode, Optional<String> message) {}
+  }
+
+  /**
+   * Requests the certificate authorities that a node trusts.
+   *
+   * @param replacement keys and certificates in PEM format that the node adopts first
+   */
+  @Id(8)
+  record Authorities(Optional<String> replacement) implements PeerRequest<Authorities.Response> {
+    @Override
+    public String toString() {
+      return "Authorities";
+    }
+
+    /** The node's authorities, or why it does not disclose or adopt them. */
+    public sealed interface Response {}
+
+    /** Keys and certificates in PEM format. */
+    @Id(1)
+    public record Trusted(String pem) implements Response {
+      @Override
+      public String toString() {
+        return "Trusted";
+      }
+    }
+
+    @Id(2)
+    public record Rejected(String reason) implements Response {}
+  }
+
+  /** A text query of another node's console. */
+  @Id(9)
+  record ConsoleQuery(String query) implements PeerRequest<ConsoleQuery.Response> {
+    public record Response(String text) {}
+  }
+}

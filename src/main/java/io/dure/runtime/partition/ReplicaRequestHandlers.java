@@ -1,0 +1,48 @@
+package io.dure.runtime.partition;
+
+import io.dure.base.PartitionId;
+import io.dure.rpc.PeerRequest;
+import io.dure.runtime.peer.RequestHandlers;
+import io.dure.runtime.storage.ReplicaStates;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Registers the handlers of the requests that replicas send to each other.
+ *
+ * @param onOwner runs a task on the event loop that owns a partition
+ */
+public record ReplicaRequestHandlers(
+    RequestHandlers handlers, BiConsumer<PartitionId, Consumer<LoopReplicas>> onOwner) {
+
+  public void registerAll(ReplicaStates states) {
+    handlers.register(
+        PeerRequest.AdoptedEpochs.class,
+        (request, respond) -> respond.accept(Optional.of(EpochChecks.respond(request, states))));
+    register(PeerRequest.Repair.class, PeerRequest.Repair::partition, RepairRequests::respond);
+    register(
+        PeerRequest.CompactedRepair.class,
+        PeerRequest.CompactedRepair::partition,
+        RepairRequests::respondCompacted);
+    register(PeerRequest.CleanedEnd.class, PeerRequest.CleanedEnd::partition, CleanedEnds::respond);
+    register(
+        PeerRequest.PrepareCopy.class,
+        PeerRequest.PrepareCopy::partition,
+        CopyPreparation::respond);
+  }
+
+  private <R, Q extends PeerRequest<R>> void register(
+      Class<Q> type,
+      Function<Q, PartitionId> partition,
+      BiFunction<Q, LoopReplicas, Optional<R>> handler) {
+    handlers.register(
+        type,
+        (request, respond) ->
+            onOwner.accept(
+                partition.apply(request),
+                replicas -> respond.accept(handler.apply(request, replicas))));
+  }
+}
