@@ -2,6 +2,7 @@ package io.dure.cli;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.Json;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.dure.cli;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import java.util.ArrayList;
@@ -51,9 +52,7 @@ final class BalanceCommand implements Callable<Integer> {
         BalanceView.enable(admin, mode.resume);
         String state = mode.resume ? "on" : "paused";
         terminalOutput.line(
-            cluster.json()
-                ? Json.write(StatusCommand.object("balance", state))
-                : "balancing is " + state);
+            cluster.json() ? Json.write(Json.object("balance", state)) : "balancing is " + state);
         return 0;
       }
       BalanceView view = BalanceView.read(admin);

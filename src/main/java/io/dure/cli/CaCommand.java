@@ -1,9 +1,10 @@
 package io.dure.cli;
 
+import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
-import static io.dure.cli.StatusCommand.object;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import io.dure.pki.ClientTrust;

@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import io.dure.base.Json;
 import io.dure.cli.ClientPath.End;
 import io.dure.config.ClientSettings;
 import io.dure.config.SettingsException;

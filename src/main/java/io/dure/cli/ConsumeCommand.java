@@ -3,6 +3,7 @@ package io.dure.cli;
 import static io.dure.base.ProgramName.DURE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.base.Json;
 import io.dure.base.PrintableText;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;

@@ -1,8 +1,9 @@
 package io.dure.cli;
 
+import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
-import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.Json;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -1,6 +1,6 @@
 package io.dure.cli;
 
-import static io.dure.cli.StatusCommand.object;
+import static io.dure.base.Json.object;
 
 import io.dure.pki.AdminFiles;
 import io.dure.pki.SecurityFolder;

@@ -1,7 +1,8 @@
 package io.dure.cli;
 
-import static io.dure.cli.StatusCommand.object;
+import static io.dure.base.Json.object;
 
+import io.dure.base.Json;
 import io.dure.cli.ClusterView.Partition;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;

@@ -1,13 +1,14 @@
 package io.dure.cli;
 
+import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import io.dure.doctor.BrokenLink;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -210,14 +211,5 @@ final class StatusCommand implements Callable<Integer> {
     if (troubled.size() > TROUBLES_SHOWN) {
       terminalOutput.line("  and " + (troubled.size() - TROUBLES_SHOWN) + " more");
     }
-  }
-
-  /** Creates a map for a JSON object, from name, value, name, value, … */
-  static Map<String, Object> object(Object... keysAndValues) {
-    var map = new LinkedHashMap<String, Object>();
-    for (int i = 0; i < keysAndValues.length; i += 2) {
-      map.put((String) keysAndValues[i], keysAndValues[i + 1]);
-    }
-    return map;
   }
 }

@@ -1,7 +1,7 @@
 package io.dure.cli;
 
+import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
-import static io.dure.cli.StatusCommand.object;
 
 import io.dure.pki.JoinToken;
 import java.util.Objects;

@@ -1,8 +1,9 @@
 package io.dure.cli;
 
+import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
-import static io.dure.cli.StatusCommand.object;
 
+import io.dure.base.Json;
 import io.dure.base.ShellWord;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;

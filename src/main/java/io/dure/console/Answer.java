@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.Identity;
+import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;

@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.JsonWriter;
 import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;

@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.DenialAdvice.Suggestion;
 import io.dure.console.login.Rights;

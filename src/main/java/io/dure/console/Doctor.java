@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.Endpoint;
+import io.dure.base.JsonWriter;
 import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;

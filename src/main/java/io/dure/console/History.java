@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.JsonWriter;
 import io.dure.base.Latencies;
 import java.util.ArrayDeque;
 import java.util.Optional;

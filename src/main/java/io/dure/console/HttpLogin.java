@@ -2,6 +2,7 @@ package io.dure.console;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
+import io.dure.base.JsonWriter;
 import io.dure.console.login.Accounts;
 import io.dure.console.login.PasswordLogin;
 import io.dure.console.login.PasswordLogin.Outcome;

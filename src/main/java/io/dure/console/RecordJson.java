@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.JsonWriter;
 import io.dure.console.LocalRecordReader.Entry;
 import io.dure.console.LocalRecordReader.Header;
 import java.nio.ByteBuffer;

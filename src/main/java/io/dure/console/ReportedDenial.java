@@ -1,5 +1,6 @@
 package io.dure.console;
 
+import io.dure.base.JsonWriter;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;

@@ -2,6 +2,7 @@ package io.dure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.Json;
 import java.nio.charset.StandardCharsets;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.Test;

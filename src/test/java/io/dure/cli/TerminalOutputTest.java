@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import java.io.ByteArrayOutputStream;

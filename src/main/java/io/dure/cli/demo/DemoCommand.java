@@ -1,8 +1,8 @@
 package io.dure.cli.demo;
 
+import io.dure.base.Json;
 import io.dure.cli.ClusterOptions;
 import io.dure.cli.CommandException;
-import io.dure.cli.Json;
 import io.dure.cli.TerminalOutput;
 import io.dure.cli.TerminalOutput.Ink;
 import java.util.Map;

@@ -1,11 +1,52 @@
-package io.dure.console;
+package io.dure.base;
 
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Writes one JSON value, part by part. Not thread-safe. */
 public final class JsonWriter {
   private final StringBuilder out = new StringBuilder(256);
+  private final boolean terminal;
   private boolean first = true;
+
+  /** Creates a writer for a page or a program. */
+  public JsonWriter() {
+    this(false);
+  }
+
+  private JsonWriter(boolean terminal) {
+    this.terminal = terminal;
+  }
+
+  /** Creates a writer that escapes every character that could command a terminal. */
+  static JsonWriter forTerminal() {
+    return new JsonWriter(true);
+  }
+
+  /**
+   * Adds a map, an iterable, an optional ({@code null} if empty), a number or a boolean. Any other
+   * value is written as a string.
+   */
+  JsonWriter value(Object value) {
+    switch (value) {
+      case Map<?, ?> map -> {
+        begin();
+        map.forEach((name, member) -> name(String.valueOf(name)).value(member));
+        end();
+      }
+      case Iterable<?> list -> {
+        beginArray();
+        list.forEach(this::value);
+        endArray();
+      }
+      case Optional<?> optional -> optional.ifPresentOrElse(this::value, () -> literal("null"));
+      case Number _, Boolean _ -> literal(value.toString());
+      default -> item(value.toString());
+    }
+    return this;
+  }
 
   /** Begins an object, either as the whole value or in an array. */
   public JsonWriter begin() {
@@ -21,63 +62,48 @@ public final class JsonWriter {
     return this;
   }
 
-  JsonWriter beginArray() {
+  public JsonWriter beginArray() {
     comma();
     out.append('[');
     first = true;
     return this;
   }
 
-  JsonWriter endArray() {
+  public JsonWriter endArray() {
     out.append(']');
     first = false;
     return this;
   }
 
   public JsonWriter put(String name, String value) {
-    name(name);
-    quote(value);
-    return this;
+    return name(name).item(value);
   }
 
   public JsonWriter put(String name, long value) {
-    name(name);
-    out.append(value);
-    return this;
+    return name(name).item(value);
   }
 
-  JsonWriter put(String name, double value) {
-    name(name);
-    append(value);
-    return this;
+  public JsonWriter put(String name, double value) {
+    return name(name).item(value);
   }
 
   public JsonWriter put(String name, boolean value) {
-    name(name);
-    out.append(value);
-    return this;
+    return name(name).value(value);
   }
 
   /** Adds a value that is already JSON. */
-  JsonWriter raw(String name, String json) {
-    name(name);
-    out.append(json);
+  public JsonWriter raw(String name, String json) {
+    name(name).literal(json);
     return this;
   }
 
-  JsonWriter object(String name, Consumer<JsonWriter> fill) {
-    name(name);
-    out.append('{');
-    first = true;
-    fill.accept(this);
+  public JsonWriter object(String name, Consumer<JsonWriter> fill) {
+    fill.accept(name(name).begin());
     return end();
   }
 
   public JsonWriter array(String name, Consumer<JsonWriter> fill) {
-    name(name);
-    out.append('[');
-    first = true;
-    fill.accept(this);
+    fill.accept(name(name).beginArray());
     return endArray();
   }
 
@@ -87,13 +113,13 @@ public final class JsonWriter {
     return this;
   }
 
-  JsonWriter item(double value) {
+  public JsonWriter item(double value) {
     comma();
     append(value);
     return this;
   }
 
-  JsonWriter item(String value) {
+  public JsonWriter item(String value) {
     comma();
     quote(value);
     return this;
@@ -111,10 +137,16 @@ public final class JsonWriter {
     }
   }
 
-  private void name(String name) {
-    comma();
-    quote(name);
+  private JsonWriter name(String name) {
+    item(name);
     out.append(':');
+    first = true;
+    return this;
+  }
+
+  private void literal(String json) {
+    comma();
+    out.append(json);
   }
 
   private void comma() {
@@ -135,11 +167,8 @@ public final class JsonWriter {
         case '\r' -> out.append("\\r");
         case '\t' -> out.append("\\t");
         default -> {
-          if (c < ' '
-              || c == '\u2028'
-              || c == '\u2029'
-              || (Character.isSurrogate(c) && !isPaired(text, i))) {
-            out.append("\\u%04x".formatted((int) c));
+          if (terminal ? PrintableText.isControl(c) : breaksScript(text, i)) {
+            out.append("\\u").append(HexFormat.of().toHexDigits(c));
           } else {
             out.append(c);
           }
@@ -147,6 +176,14 @@ public final class JsonWriter {
       }
     }
     out.append('"');
+  }
+
+  private static boolean breaksScript(String text, int i) {
+    char c = text.charAt(i);
+    return c < ' '
+        || c == 0x2028
+        || c == 0x2029
+        || (Character.isSurrogate(c) && !isPaired(text, i));
   }
 
   private static boolean isPaired(String text, int i) {

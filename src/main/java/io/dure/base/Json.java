@@ -1,0 +1,23 @@
+package io.dure.base;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** JSON output of commands, built from maps and lists. */
+public final class Json {
+  private Json() {}
+
+  /** Creates a map for a JSON object, from name, value, name, value, … */
+  public static Map<String, Object> object(Object... keysAndValues) {
+    var map = new LinkedHashMap<String, Object>();
+    for (int i = 0; i < keysAndValues.length; i += 2) {
+      map.put((String) keysAndValues[i], keysAndValues[i + 1]);
+    }
+    return map;
+  }
+
+  /** Returns the value as JSON that is safe for a terminal; see {@link JsonWriter#value}. */
+  public static String write(Object value) {
+    return JsonWriter.forTerminal().value(value).toString();
+  }
+}
