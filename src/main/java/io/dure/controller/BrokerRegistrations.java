@@ -3,11 +3,10 @@ package io.dure.controller;
 import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
-import io.dure.metadata.DurabilityLevel;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.NodeRoles;
-import io.dure.metadata.TopicSettings;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +88,7 @@ final class BrokerRegistrations {
                 request.endpoint(),
                 request.rack(),
                 features(request))));
-    reachDurabilityLevel();
+    raiseLevelOfDefaults();
     liveness.registered(node);
     return Optional.of(node);
   }
@@ -102,10 +101,10 @@ final class BrokerRegistrations {
   }
 
   /** Reaches the level that the brokers' own default for topics asks for, once all support it. */
-  private void reachDurabilityLevel() {
-    if (TopicSettings.asksForDurabilityLevel(context.settings().started())
-        && DurabilityLevel.obstacle(context.image()).isEmpty()) {
-      context.append(DurabilityLevel.records(context.image()));
+  private void raiseLevelOfDefaults() {
+    FeatureLevel level = FeatureLevel.ofSettings(context.settings().started());
+    if (!level.isReached(context.image()) && level.rejection(context.image()).isEmpty()) {
+      context.append(List.of(level.record()));
     }
   }
 

@@ -6,7 +6,7 @@ import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClientMetricsKeys;
 import io.dure.metadata.ConfigKey;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.DurabilityLevel;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.GroupKeys;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
@@ -79,12 +79,11 @@ final class ConfigChanges {
     changed.after().forEach((key, value) -> after.put(key, Optional.of(value)));
     int replicas =
         topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
-    Optional<String> refusal =
-        TopicSettings.refusal(after, replicas).or(() -> durabilityObstacle(changed.after()));
+    Optional<String> refusal = TopicSettings.refusal(after, replicas);
     if (refusal.isPresent()) {
       return CommandResult.Result.refused(WireError.INVALID_CONFIG, refusal.get());
     }
-    List<MetadataRecord> records = new ArrayList<>(levelFor(changed.after()));
+    List<MetadataRecord> records = new ArrayList<>();
     differences(topic.configs(), changed.after())
         .forEach((key, value) ->
             records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
@@ -93,10 +92,11 @@ final class ConfigChanges {
 
   private CommandResult.Result append(
       List<MetadataRecord> records, Optional<CommandResult.Result> noMemory, boolean validateOnly) {
-    if (noMemory.isEmpty() && !validateOnly) {
+    Optional<CommandResult.Result> rejection = context.levelRejection(records).or(() -> noMemory);
+    if (rejection.isEmpty() && !validateOnly) {
       context.append(records);
     }
-    return noMemory.orElse(CommandResult.Result.DONE);
+    return rejection.orElse(CommandResult.Result.DONE);
   }
 
   private CommandResult.Result alter(
@@ -117,7 +117,7 @@ final class ConfigChanges {
     if (refusal.isPresent()) {
       return refusal.get();
     }
-    List<MetadataRecord> records = new ArrayList<>(levelFor(changed.after()));
+    List<MetadataRecord> records = new ArrayList<>();
     differences(before, changed.after())
         .forEach(
             (key, value) -> records.add(new MetadataRecord.ConfigChanged(resource, key, value)));
@@ -127,18 +127,6 @@ final class ConfigChanges {
         records,
         exempt ? Optional.empty() : context.memoryRejection(Growth.NEW, records),
         validateOnly);
-  }
-
-  private Optional<String> durabilityObstacle(Map<String, String> after) {
-    return TopicSettings.asksForDurabilityLevel(after)
-        ? DurabilityLevel.obstacle(context.image())
-        : Optional.empty();
-  }
-
-  private List<MetadataRecord> levelFor(Map<String, String> after) {
-    return TopicSettings.asksForDurabilityLevel(after)
-        ? DurabilityLevel.records(context.image())
-        : List.of();
   }
 
   private Optional<CommandResult.Result> refusalOfName(ConfigResource resource) {
@@ -191,8 +179,7 @@ final class ConfigChanges {
       ConfigResource resource, Map<String, String> before, Map<String, String> after) {
     Optional<String> reason =
         switch (resource.kind()) {
-          case BROKER ->
-              refusalOfBrokers(resource, before, after).or(() -> durabilityObstacle(after));
+          case BROKER -> refusalOfBrokers(resource, before, after);
           case CLIENT_METRICS -> ClientMetricsKeys.refusal(after);
           case GROUP -> GroupKeys.refusal(after, context.settings().groups());
         };
@@ -319,14 +306,16 @@ final class ConfigChanges {
     return String.join(",", items);
   }
 
-  private static Map<String, Optional<String>> differences(
+  /** Includes an unchanged setting whose feature level was lowered, so that it rises again. */
+  private Map<String, Optional<String>> differences(
       Map<String, String> before, Map<String, String> after) {
     Map<String, Optional<String>> differences = new TreeMap<>();
     TreeSet<String> keys = new TreeSet<>(before.keySet());
     keys.addAll(after.keySet());
     for (String key : keys) {
       Optional<String> now = Optional.ofNullable(after.get(key));
-      if (!now.equals(Optional.ofNullable(before.get(key)))) {
+      if (!now.equals(Optional.ofNullable(before.get(key)))
+          || !FeatureLevel.ofSetting(key, now).isReached(context.image())) {
         differences.put(key, now);
       }
     }

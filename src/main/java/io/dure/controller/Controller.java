@@ -152,7 +152,8 @@ public final class Controller {
   private static void step(State.Active active, ControllerEvent event) {
     switch (event) {
       case ControllerEvent.Activated _, ControllerEvent.Deposed _ -> {}
-      case ControllerEvent.Commanded e -> active.context.reply(e.id(), decide(active, e.command()));
+      case ControllerEvent.Commanded e ->
+          active.context.reply(e.id(), decideOrReject(active, e.command()));
       case ControllerEvent.RegistrationRequested e ->
           lives(active, active.brokerRegistrations.onRegistrationRequested(e));
       case ControllerEvent.FencesAnswered e -> active.partitionElections.onAnswers(e);
@@ -185,6 +186,14 @@ public final class Controller {
 
   private static void lives(State.Active active, Optional<NodeId> node) {
     node.ifPresent(active.partitionElections::onLive);
+  }
+
+  private static CommandResult decideOrReject(State.Active active, Command command) {
+    try {
+      return decide(active, command);
+    } catch (UnsupportedLevelException e) {
+      return new CommandResult.Refused(e.rejection());
+    }
   }
 
   private static CommandResult decide(State.Active active, Command command) {

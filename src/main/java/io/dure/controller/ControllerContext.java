@@ -6,6 +6,7 @@ import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * State that the parts of an active controller share: the image with everything appended so far,
@@ -198,7 +200,26 @@ final class ControllerContext {
     return admission.rejection(image, loads, growth, records);
   }
 
-  /** Appends the records as one atomic batch and applies them to the image. */
+  /**
+   * Returns why {@link #append} would reject the records; empty if it would not. A command needs it
+   * only to validate, or to reject one of several resources.
+   */
+  Optional<CommandResult.Result> levelRejection(List<MetadataRecord> records) {
+    return FeatureLevel.missing(image, records).stream()
+        .flatMap(level ->
+            level
+                .rejection(image)
+                .map(text -> CommandResult.Result.refused(level.error(), text))
+                .stream())
+        .findFirst();
+  }
+
+  /**
+   * Appends the records as one atomic batch and applies them to the image. The batch begins by
+   * raising the feature levels that they require.
+   *
+   * @throws UnsupportedLevelException if a broker does not support such a level
+   */
   void append(List<MetadataRecord> records) {
     flush();
     write(records);
@@ -224,10 +245,23 @@ final class ControllerContext {
     }
   }
 
-  private void write(List<MetadataRecord> records) {
-    if (records.isEmpty()) {
+  /** The feature gate, which every record passes. */
+  private List<MetadataRecord> withLevels(List<MetadataRecord> records) {
+    Optional<CommandResult.Result> rejection = levelRejection(records);
+    if (rejection.isPresent()) {
+      throw new UnsupportedLevelException(rejection.get());
+    }
+    return Stream.concat(
+            FeatureLevel.missing(image, records).stream().map(FeatureLevel::record),
+            records.stream())
+        .toList();
+  }
+
+  private void write(List<MetadataRecord> requested) {
+    if (requested.isEmpty()) {
       return;
     }
+    List<MetadataRecord> records = withLevels(requested);
     long baseOffset = image.endOffset();
     ClusterImage before = image;
     admission.onAppend(before, records);

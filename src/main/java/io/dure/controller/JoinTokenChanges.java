@@ -2,10 +2,10 @@ package io.dure.controller;
 
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.metadata.MetadataRecord;
-import io.dure.metadata.SecurityLevel;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +80,9 @@ final class JoinTokenChanges {
 
   /** An ordinary token must not raise the level while a downgrade is still possible. */
   private static boolean recordsAllTokens(ClusterImage image) {
-    return SecurityLevel.EXTENDED.isReached(image)
+    return FeatureLevel.EXTENDED_SECURITY.isReached(image)
         || (image.level(Feature.STORAGE_VERSION) >= 1
-            && SecurityLevel.EXTENDED.obstacle(image).isEmpty());
+            && FeatureLevel.EXTENDED_SECURITY.rejection(image).isEmpty());
   }
 
   private static CommandResult refused(String reason) {

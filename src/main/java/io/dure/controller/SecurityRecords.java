@@ -3,16 +3,11 @@ package io.dure.controller;
 import io.dure.base.MemoryAllowance.Growth;
 import io.dure.metadata.MetadataCodec;
 import io.dure.metadata.MetadataRecord;
-import io.dure.metadata.SecurityLevel;
 import io.dure.wire.WireError;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Appends records about ACLs, credentials and quotas, those of one command as one atomic batch. The
- * first of a cluster come with the feature level that keeps out brokers which cannot read them.
- */
+/** Appends the ACLs, credentials, quotas or join tokens of one command as one atomic batch. */
 final class SecurityRecords {
   /** As in Kafka. */
   static final int MAX_RECORDS = 10_000;
@@ -27,7 +22,7 @@ final class SecurityRecords {
   }
 
   /** Why the records cannot be appended; empty if they can. */
-  Optional<CommandResult.Result> refusal(List<MetadataRecord> records) {
+  private Optional<CommandResult.Result> refusal(List<MetadataRecord> records) {
     if (records.isEmpty()) {
       return Optional.empty();
     }
@@ -38,28 +33,11 @@ final class SecurityRecords {
               "Unable to perform excessively large batch operation: more than %d changes or %d bytes. Send several requests."
                   .formatted(MAX_RECORDS, MAX_BYTES)));
     }
-    return SecurityLevel.of(records)
-        .obstacle(context.image())
-        .map(text -> CommandResult.Result.refused(WireError.UNSUPPORTED_VERSION, text))
-        .or(() -> context.memoryRejection(Growth.EXTENSION, records));
+    return context.memoryRejection(Growth.EXTENSION, records);
   }
 
   private static long bytes(List<MetadataRecord> records) {
     return records.stream().mapToLong(record -> MetadataCodec.encode(record).length).sum();
-  }
-
-  /** Appends records that are not refused. */
-  void append(List<MetadataRecord> records) {
-    if (records.isEmpty()) {
-      return;
-    }
-    List<MetadataRecord> batch = new ArrayList<>();
-    SecurityLevel level = SecurityLevel.of(records);
-    if (!level.isReached(context.image())) {
-      batch.add(level.record());
-    }
-    batch.addAll(records);
-    context.append(batch);
   }
 
   /** Appends the records, or refuses all of them. */
@@ -68,7 +46,7 @@ final class SecurityRecords {
     if (refusal.isPresent()) {
       return new CommandResult.Refused(refusal.get());
     }
-    append(records);
+    context.append(records);
     return done;
   }
 }

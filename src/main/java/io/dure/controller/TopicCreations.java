@@ -4,7 +4,6 @@ import io.dure.balance.Layout;
 import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.metadata.DurabilityLevel;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicSettings;
 import io.dure.wire.WireError;
@@ -82,10 +81,6 @@ final class TopicCreations {
     int copies = replicas.getFirst().size();
     Optional<CommandResult.Result> refusal =
         TopicSettings.refusal(topic.configs(), copies)
-            .or(() ->
-                TopicSettings.asksForDurabilityLevel(own(topic))
-                    ? DurabilityLevel.obstacle(context.image())
-                    : Optional.empty())
             .map(reason -> CommandResult.Result.refused(WireError.INVALID_CONFIG, reason))
             .or(() -> assignments.refusalOfMore(replicas.size()));
     if (refusal.isPresent()) {
@@ -93,10 +88,15 @@ final class TopicCreations {
     }
     List<MetadataRecord> records = records(topic, replicas);
     // Groups and transactions need their internal topics, however large the metadata is.
-    Optional<CommandResult.Result> noMemory =
-        isInternal(topic) ? Optional.empty() : context.memoryRejection(Growth.NEW, records);
-    if (noMemory.isPresent()) {
-      return CommandResult.TopicCreation.refused(topic.name(), noMemory.get());
+    Optional<CommandResult.Result> rejection =
+        context
+            .levelRejection(records)
+            .or(() ->
+                isInternal(topic)
+                    ? Optional.empty()
+                    : context.memoryRejection(Growth.NEW, records));
+    if (rejection.isPresent()) {
+      return CommandResult.TopicCreation.refused(topic.name(), rejection.get());
     }
     if (!validateOnly) {
       context.append(records);
@@ -184,9 +184,6 @@ final class TopicCreations {
   private List<MetadataRecord> records(Command.NewTopic topic, List<List<NodeId>> replicas) {
     List<MetadataRecord> records = new ArrayList<>();
     Map<String, String> own = own(topic);
-    if (TopicSettings.asksForDurabilityLevel(own)) {
-      records.addAll(DurabilityLevel.records(context.image()));
-    }
     boolean internal = isInternal(topic);
     records.add(new MetadataRecord.TopicCreated(topic.id(), topic.name(), internal));
     boolean byHand = !topic.assignments().isEmpty();

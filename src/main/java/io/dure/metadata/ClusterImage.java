@@ -251,7 +251,7 @@ public final class ClusterImage {
         changedPartitions,
         removedPartitions,
         configs.brokersDiffer(before.configs)
-            || DurabilityLevel.isReached(this) != DurabilityLevel.isReached(before)
+            || level(Feature.DURABILITY_VERSION) != before.level(Feature.DURABILITY_VERSION)
             || level(Feature.STORAGE_VERSION) != before.level(Feature.STORAGE_VERSION));
   }
 

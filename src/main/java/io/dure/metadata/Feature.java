@@ -31,12 +31,12 @@ public enum Feature {
   /**
    * Dure's own. 1: the metadata log may have ACLs, credentials and quotas. The level rises by
    * itself with the first of them, so that a cluster which uses none stays readable for earlier
-   * releases. 2: also ACLs for networks and records of join tokens ({@link SecurityLevel}).
+   * releases. 2: also ACLs for networks and records of join tokens ({@link FeatureLevel}).
    */
   SECURITY_VERSION("dure.security.version", 0, 2),
   /**
-   * Dure's own. 1: replicas may acknowledge records before they are flushed ({@link
-   * DurabilityLevel}). The level rises by itself when that is first asked for.
+   * Dure's own. 1: replicas may acknowledge records before they are flushed ({@link FeatureLevel}).
+   * The level rises by itself when that is first asked for.
    */
   DURABILITY_VERSION("dure.durability.version", 0, 1),
   /**

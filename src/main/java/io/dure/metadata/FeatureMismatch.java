@@ -35,16 +35,6 @@ public record FeatureMismatch(int level, FeatureRange program) {
         .orElse(new FeatureRange(feature, 0, 0));
   }
 
-  /**
-   * The first registered broker whose program does not support a level. Dead brokers count, too, as
-   * they would be refused when they return.
-   */
-  static Optional<BrokerImage> firstWithout(ClusterImage image, Feature feature, int level) {
-    return image.brokers().stream()
-        .filter(broker -> !range(broker.features(), feature.featureName()).has(level))
-        .findFirst();
-  }
-
   /** An error message for the operator who started the node, with the remedy. */
   public String told(NodeId node, Endpoint address) {
     return "the cluster works at level %d of %s, but the program of node %d at %s supports %s; start it with the release that the others run%s"

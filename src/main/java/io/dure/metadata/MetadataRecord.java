@@ -7,6 +7,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.security.Acl;
+import io.dure.security.IpNetwork;
 import io.dure.security.ScramCredential;
 import io.dure.security.ScramMechanism;
 import java.util.List;
@@ -19,6 +20,41 @@ import java.util.UUID;
  * ClusterImage#apply}.
  */
 public sealed interface MetadataRecord {
+  /**
+   * The feature level at which this record may be written. The switch has no default, so that a new
+   * record does not compile until it names its level.
+   */
+  default FeatureLevel requiredLevel() {
+    return switch (this) {
+      case ClusterFormed _,
+          BrokerRegistered _,
+          BrokerFenced _,
+          BrokerUnfenced _,
+          BrokerRemoved _,
+          VotersChanged _,
+          TopicCreated _,
+          TopicDeleted _,
+          PartitionCreated _,
+          LeaderAppointed _,
+          EpochOpened _,
+          TargetSet _,
+          PlacedByHand _,
+          CopiesByDefault _,
+          ReplicationFactorRequested _,
+          LeaderLost _,
+          InSyncChanged _,
+          FeatureLevelSet _,
+          ProducerIdsAllocated _ ->
+          FeatureLevel.BASE;
+      case TopicConfigured r -> FeatureLevel.ofSetting(r.key(), r.value());
+      case ConfigChanged r -> FeatureLevel.ofSetting(r.key(), r.value());
+      case AclCreated r ->
+          IpNetwork.isCidr(r.acl().host()) ? FeatureLevel.EXTENDED_SECURITY : FeatureLevel.SECURITY;
+      case AclDeleted _, ScramCredentialChanged _, QuotaChanged _ -> FeatureLevel.SECURITY;
+      case JoinTokenChanged _, JoinTokenRemoved _ -> FeatureLevel.EXTENDED_SECURITY;
+    };
+  }
+
   /** The first record of every cluster. */
   record ClusterFormed(UUID clusterId) implements MetadataRecord {}
 
@@ -183,10 +219,7 @@ public sealed interface MetadataRecord {
   /** Producer ids below {@code end} (exclusive) have been handed out in blocks. */
   record ProducerIdsAllocated(long end) implements MetadataRecord {}
 
-  /**
-   * An ACL is in force from here on. Records of this and the following kinds are written only at
-   * level 1 of {@link Feature#SECURITY_VERSION}, as earlier releases do not know them.
-   */
+  /** An ACL is in force from here on. */
   record AclCreated(Acl acl) implements MetadataRecord {}
 
   /** An ACL is no longer in force. */
@@ -201,10 +234,7 @@ public sealed interface MetadataRecord {
   record QuotaChanged(QuotaEntity entity, String key, Optional<Double> value)
       implements MetadataRecord {}
 
-  /**
-   * The current state of a join token. This kind and the next are written only at level 2 of {@link
-   * Feature#SECURITY_VERSION}.
-   */
+  /** The current state of a join token. */
   record JoinTokenChanged(JoinTokenImage token) implements MetadataRecord {}
 
   /** An expired join token is forgotten. */

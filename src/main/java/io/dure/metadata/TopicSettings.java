@@ -276,7 +276,7 @@ public final class TopicSettings {
         configs.ofBroker(self),
         configs.ofAllBrokers(),
         Map.copyOf(started),
-        DurabilityLevel.isReached(image));
+        FeatureLevel.REPLICATED_DURABILITY.isReached(image));
   }
 
   /** All settings that are listed, by name. */
@@ -366,7 +366,7 @@ public final class TopicSettings {
         && (!internal || isOwn(DURABILITY));
   }
 
-  /** Whether settings of a topic or of brokers ask for what {@link DurabilityLevel} allows. */
+  /** Whether settings of a topic or of brokers need {@link FeatureLevel#REPLICATED_DURABILITY}. */
   public static boolean asksForDurabilityLevel(Map<String, String> configs) {
     return REPLICATED.equals(configs.get(DURABILITY));
   }

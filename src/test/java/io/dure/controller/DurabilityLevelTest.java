@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
+import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,16 +72,29 @@ class DurabilityLevelTest {
   void whileABrokerDoesNotKnowItNobodyGetsIt() {
     cluster.create("a", 1, 3);
     earlierReleaseJoins();
+    int before = cluster.log.size();
 
     for (CommandResult.Result result :
         List.of(
             set(new Command.ConfigTarget.Topic("a")),
             set(new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS)),
             create())) {
+      assertThat(result.error()).isEqualTo(WireError.INVALID_CONFIG);
       assertThat(result.message().orElseThrow())
           .contains("Broker 4 at 127.0.0.1:9096", "durability=replicated");
     }
-    assertThat(cluster.log).doesNotContain(REACHED);
+    assertThat(cluster.log).hasSize(before);
+  }
+
+  @Test
+  void repeatingTheSettingRaisesALoweredLevelAgain() {
+    cluster.create("a", 1, 3);
+    set(new Command.ConfigTarget.Topic("a"));
+    cluster.configure(new MetadataRecord.FeatureLevelSet(FEATURE, 0));
+
+    assertThat(set(new Command.ConfigTarget.Topic("a"))).isEqualTo(CommandResult.Result.DONE);
+
+    assertThat(cluster.image.features()).containsEntry(FEATURE, 1);
   }
 
   @Test

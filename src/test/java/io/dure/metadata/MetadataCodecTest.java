@@ -123,7 +123,27 @@ class MetadataCodecTest {
           new MetadataRecord.QuotaChanged(BOTH, "producer_byte_rate", Optional.empty()),
           new MetadataRecord.JoinTokenChanged(
               new JoinTokenImage("id", 1L << 41, JoinTokenImage.UNLIMITED, 2, true, "User:ann")),
-          new MetadataRecord.JoinTokenRemoved("id"));
+          new MetadataRecord.JoinTokenRemoved("id"),
+          new MetadataRecord.VotersChanged(List.of(new NodeId(1), new NodeId(3))));
+
+  @Test
+  void everyKindHasAnExample() {
+    assertThat(ONE_OF_EACH.stream().<Class<?>>map(Object::getClass))
+        .containsAll(
+            Arrays.stream(MetadataRecord.class.getDeclaredClasses())
+                .filter(Class::isRecord)
+                .toList());
+  }
+
+  @Test
+  void kindsThatTheFirstReleaseCannotReadRequireALevel() {
+    Set<Integer> first =
+        Set.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 30, 31, 32, 33, 34, 40);
+    assertThat(ONE_OF_EACH)
+        .filteredOn(record -> !first.contains(Byte.toUnsignedInt(MetadataCodec.encode(record)[0])))
+        .isNotEmpty()
+        .noneMatch(record -> record.requiredLevel().isReached(ClusterImage.EMPTY));
+  }
 
   @Test
   void everyRecordComesBackAsItWas() {

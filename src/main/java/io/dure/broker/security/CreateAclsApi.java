@@ -7,7 +7,7 @@ import io.dure.broker.request.ControllerErrors;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.SecurityLevel;
+import io.dure.metadata.FeatureLevel;
 import io.dure.security.AclOperation;
 import io.dure.security.IpNetwork;
 import io.dure.wire.WireError;
@@ -78,8 +78,8 @@ public final class CreateAclsApi
         this,
         request ->
             request.creations().stream().anyMatch(each -> IpNetwork.isCidr(each.host()))
-                ? SecurityLevel.EXTENDED
-                : SecurityLevel.BASIC);
+                ? FeatureLevel.EXTENDED_SECURITY
+                : FeatureLevel.SECURITY);
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.dure.broker.security;
 
 import io.dure.broker.forward.AccessRule;
 import io.dure.broker.forward.ForwardedApi;
-import io.dure.metadata.SecurityLevel;
+import io.dure.metadata.FeatureLevel;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.Optional;
@@ -19,18 +19,18 @@ final class SecurityRule {
    */
   static <Q extends ApiMessage, R extends ApiMessage> AccessRule<Q, R> of(
       AclOperation operation, ForwardedApi<Q, R> api) {
-    return of(operation, api, _ -> SecurityLevel.BASIC);
+    return of(operation, api, _ -> FeatureLevel.SECURITY);
   }
 
   /** The same rule for an API whose requests need different levels. */
   static <Q extends ApiMessage, R extends ApiMessage> AccessRule<Q, R> of(
-      AclOperation operation, ForwardedApi<Q, R> api, Function<Q, SecurityLevel> level) {
+      AclOperation operation, ForwardedApi<Q, R> api, Function<Q, FeatureLevel> level) {
     AccessRule<Q, R> right = AccessRule.onCluster(operation, api);
     return (request, access, image) -> {
       AccessRule.Permitted<Q, R> permitted = right.check(request, access, image);
-      Optional<String> obstacle =
-          permitted.request().isEmpty() ? Optional.empty() : level.apply(request).obstacle(image);
-      return obstacle
+      Optional<String> rejection =
+          permitted.request().isEmpty() ? Optional.empty() : level.apply(request).rejection(image);
+      return rejection
           .map(text ->
               new AccessRule.Permitted<Q, R>(
                   Optional.empty(), _ -> api.refused(request, WireError.UNSUPPORTED_VERSION, text)))

@@ -2,9 +2,9 @@ package io.dure.server.secure;
 
 import io.dure.broker.request.Cluster;
 import io.dure.controller.CommandResult.Result;
+import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
-import io.dure.metadata.SecurityLevel;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
 import io.dure.wire.WireError;
 import java.util.Optional;
@@ -23,12 +23,12 @@ record JoinTokenRecorder(Cluster cluster) {
     if (!cluster.hasCaughtUp()) {
       return Optional.empty();
     }
-    Optional<String> obstacle = SecurityLevel.EXTENDED.obstacle(cluster.image());
-    if (obstacle.isPresent()) {
+    Optional<String> rejection = FeatureLevel.EXTENDED_SECURITY.rejection(cluster.image());
+    if (rejection.isPresent()) {
       // The controller may not know the request, and no limit or revocation has been recorded.
       boolean needsRecord = token.isLimited() || event == JoinTokenEvent.REVOKE;
       return Optional.of(
-          needsRecord ? new Result(WireError.UNSUPPORTED_VERSION, obstacle) : Result.DONE);
+          needsRecord ? new Result(WireError.UNSUPPORTED_VERSION, rejection) : Result.DONE);
     }
     var response = new CompletableFuture<Optional<ChangeJoinToken.Response>>();
     cluster

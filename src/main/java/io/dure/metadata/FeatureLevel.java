@@ -1,0 +1,95 @@
+package io.dure.metadata;
+
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.wire.WireError;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+
+/**
+ * A level of a {@link Feature} that metadata records {@linkplain MetadataRecord#requiredLevel
+ * require}. The controller raises it with the first such record, provided that every registered
+ * broker supports it. The levels of one feature are declared in ascending order.
+ */
+public enum FeatureLevel {
+  /** Always reached. Only for the records that every release reads, never for a new one. */
+  BASE(Feature.METADATA_VERSION, 0, WireError.UNSUPPORTED_VERSION, "this request"),
+  SECURITY(
+      Feature.SECURITY_VERSION, 1, WireError.UNSUPPORTED_VERSION, "ACLs, credentials and quotas"),
+  /** Earlier releases would ignore an ACL for a network. */
+  EXTENDED_SECURITY(
+      Feature.SECURITY_VERSION,
+      2,
+      WireError.UNSUPPORTED_VERSION,
+      "ACLs for networks, or limits and revocations of join tokens"),
+  /** Earlier releases would treat a replica that has lost its unflushed records as complete. */
+  REPLICATED_DURABILITY(
+      Feature.DURABILITY_VERSION, 1, WireError.INVALID_CONFIG, "durability=replicated");
+
+  private final Feature feature;
+  private final int number;
+  private final WireError error;
+  private final String enables;
+
+  FeatureLevel(Feature feature, int number, WireError error, String enables) {
+    this.feature = feature;
+    this.number = number;
+    this.error = error;
+    this.enables = enables;
+  }
+
+  /** The level that these settings of a topic or of brokers require. */
+  public static FeatureLevel ofSettings(Map<String, String> settings) {
+    return TopicSettings.asksForDurabilityLevel(settings) ? REPLICATED_DURABILITY : BASE;
+  }
+
+  public static FeatureLevel ofSetting(String key, Optional<String> value) {
+    return value.map(text -> ofSettings(Map.of(key, text))).orElse(BASE);
+  }
+
+  /** The levels that the records require and the cluster lacks: the highest of each feature. */
+  public static Collection<FeatureLevel> missing(ClusterImage image, List<MetadataRecord> records) {
+    Map<Feature, FeatureLevel> highest = new EnumMap<>(Feature.class);
+    for (MetadataRecord record : records) {
+      FeatureLevel level = record.requiredLevel();
+      if (!level.isReached(image)) {
+        highest.merge(level.feature, level, BinaryOperator.maxBy(FeatureLevel::compareTo));
+      }
+    }
+    return highest.values();
+  }
+
+  public boolean isReached(ClusterImage image) {
+    return image.level(feature) >= number;
+  }
+
+  /** The record that raises the cluster to this level. */
+  public MetadataRecord record() {
+    return new MetadataRecord.FeatureLevelSet(feature.featureName(), number);
+  }
+
+  /** The error that a client gets with the {@link #rejection}. */
+  public WireError error() {
+    return error;
+  }
+
+  /**
+   * Why the cluster cannot reach this level, with the remedy; empty if it can. Offline brokers
+   * count, because they could not register again.
+   */
+  public Optional<String> rejection(ClusterImage image) {
+    if (isReached(image)) {
+      return Optional.empty();
+    }
+    return image.brokers().stream()
+        .filter(it -> !FeatureMismatch.range(it.features(), feature.featureName()).has(number))
+        .findFirst()
+        .map(it ->
+            "Broker %d at %s runs a release that does not support %s. Upgrade it or, if it is permanently offline, remove it: %s broker remove %1$d"
+                .formatted(it.node().value(), it.endpoint(), enables, DURE));
+  }
+}
