@@ -3,7 +3,7 @@ package io.dure.cli;
 import static io.dure.base.Json.object;
 
 import io.dure.base.MemoryUse;
-import io.dure.doctor.QuotaWait;
+import io.dure.base.QuotaWait;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

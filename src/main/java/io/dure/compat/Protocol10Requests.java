@@ -2,9 +2,11 @@ package io.dure.compat;
 
 import static io.dure.compat.Protocol10Fields.partition;
 
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
+import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.AdoptedEpochs;
 import io.dure.rpc.PeerRequest.Authorities;
@@ -62,6 +64,11 @@ final class Protocol10Requests {
               authorities,
               textRequest(AUTHORITIES, authorities.replacement().orElse("")),
               Protocol10Requests::readAuthorities);
+      case DescribeNode describe ->
+          toOld(
+              describe,
+              textRequest(CONSOLE, StatusText.VITALS),
+              bytes -> StatusText.readVitals(utf8(bytes)));
       case ConsoleQuery query ->
           toOld(
               query,
@@ -73,6 +80,12 @@ final class Protocol10Requests {
 
   /** Translates the request of a node of the previous release. */
   static Translation incoming(ByteBuffer old) {
+    if (old.equals(textRequest(CONSOLE, StatusText.VITALS))) {
+      // A node describes itself, whichever id the request has.
+      return toTyped(
+          new DescribeNode(NodeId.of(0)),
+          status -> StandardCharsets.UTF_8.encode(StatusText.writeVitals(status)));
+    }
     var in = new FieldReader(old);
     short key = in.int16();
     return switch (key) {

@@ -139,4 +139,9 @@ public final class Console implements AutoCloseable {
     door.ifPresent(HttpGateway::close);
     history.close();
   }
+
+  /** The 99th percentile of flush times in the newest sample; empty if there is none. */
+  public Optional<Double> flushP99Ms() {
+    return Optional.of(history.newest("flushP99")).filter(ms -> ms >= 0);
+  }
 }

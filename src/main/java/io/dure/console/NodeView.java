@@ -114,9 +114,7 @@ public interface NodeView {
    */
   record Throttled(String quota, String client, double seconds) {}
 
-  /**
-   * Returns the clients that had to wait lately, as {@link io.dure.doctor.QuotaWait} reads them.
-   */
+  /** Returns the clients that had to wait lately, as {@link io.dure.base.QuotaWait} reads them. */
   List<String> waits();
 
   /**

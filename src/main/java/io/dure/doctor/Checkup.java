@@ -2,6 +2,8 @@ package io.dure.doctor;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.base.PrintableText;
+import io.dure.base.QuotaWait;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;
@@ -402,7 +404,7 @@ public final class Checkup {
             Code.CLIENT_THROTTLED,
             Severity.LOW,
             "client",
-            one.client(),
+            PrintableText.escape(one.client()),
             "brokers",
             numbers(List.copyOf(waits.keySet())),
             "seconds",

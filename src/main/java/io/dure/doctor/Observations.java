@@ -1,6 +1,7 @@
 package io.dure.doctor;
 
 import io.dure.base.MemoryUse;
+import io.dure.base.QuotaWait;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import io.dure.base.Clock;
 import io.dure.base.Latencies;
 import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
+import io.dure.base.QuotaWait;
 import io.dure.broker.ApiHandlers;
-import io.dure.broker.quota.RecentWaits;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.broker.telemetry.ClientMetric;
 import io.dure.broker.telemetry.ClientReport;
@@ -307,7 +307,7 @@ final class InProcessNodeView implements NodeView {
   @Override
   public List<String> waits() {
     return handlers.get().map(apis -> apis.quotas().recentWaits()).orElse(List.of()).stream()
-        .map(RecentWaits.Wait::text)
+        .map(QuotaWait::text)
         .toList();
   }
 

@@ -134,6 +134,10 @@ final class NodeConsole {
     rpcClient.registerWith(handlers, console::answer);
   }
 
+  Optional<Double> flushP99Ms() {
+    return console.flushP99Ms();
+  }
+
   void onImage(ClusterImage image) {
     console.onImage(image);
   }

@@ -14,6 +14,7 @@ import io.dure.metadata.FeatureMismatch;
 import io.dure.net.NetSettings;
 import io.dure.net.PeerLinks;
 import io.dure.net.tls.Tls;
+import io.dure.rpc.AdminRequest;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
@@ -23,6 +24,7 @@ import io.dure.runtime.loop.SystemRng;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.server.ClusterEntry.Task;
 import io.dure.wire.PeerHello;
+import java.io.File;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
@@ -315,6 +317,21 @@ final class Server {
     var nodes = new NodeClient(cluster);
     client = Optional.of(nodes);
     security.connect(cluster);
+    var status =
+        new NodeStatusReader(
+            fresh,
+            () -> handlers,
+            new File(config.get(Settings.LOG_DIRS)).getAbsoluteFile(),
+            openToAll,
+            listeners.tls(),
+            console::flushP99Ms,
+            clock);
+    fresh
+        .brokerHandlers()
+        .register(
+            AdminRequest.DescribeNode.class,
+            (_, respond) ->
+                Thread.startVirtualThread(() -> respond.accept(Optional.of(status.get()))));
     ApiHandlers apis =
         ApiHandlers.of(
             BrokerServicesFactory.make(

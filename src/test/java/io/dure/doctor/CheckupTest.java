@@ -2,6 +2,7 @@ package io.dure.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.QuotaWait;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Broker;

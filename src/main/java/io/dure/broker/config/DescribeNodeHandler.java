@@ -4,7 +4,7 @@ import io.dure.base.Check;
 import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.broker.quota.RecentWaits;
+import io.dure.base.QuotaWait;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Denial;
@@ -59,7 +59,7 @@ public final class DescribeNodeHandler
 
   private final Cluster cluster;
   private final Partitions partitions;
-  private final Supplier<List<RecentWaits.Wait>> waits;
+  private final Supplier<List<QuotaWait>> waits;
   private final List<String> openToAll;
   private final Supplier<List<MemoryUse>> memory;
 
@@ -70,7 +70,7 @@ public final class DescribeNodeHandler
   public DescribeNodeHandler(
       Cluster cluster,
       Partitions partitions,
-      Supplier<List<RecentWaits.Wait>> waits,
+      Supplier<List<QuotaWait>> waits,
       List<String> openToAll,
       Supplier<List<MemoryUse>> memory) {
     this.cluster = cluster;

@@ -1,6 +1,7 @@
 package io.dure.broker.quota;
 
 import io.dure.base.Clock;
+import io.dure.base.QuotaWait;
 import io.dure.broker.request.Allowance;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.QuotaEntity;
@@ -131,7 +132,7 @@ public final class ClientQuotas {
   }
 
   /** Who had to wait within the last ten minutes; whoever waited longest comes first. */
-  public List<RecentWaits.Wait> recentWaits() {
+  public List<QuotaWait> recentWaits() {
     return recentWaits.all(clock.nowMs());
   }
 

@@ -1,9 +1,9 @@
 package io.dure.broker.quota;
 
+import io.dure.base.QuotaWait;
 import io.dure.metadata.QuotaEntity;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,39 +29,6 @@ public final class RecentWaits {
       QuotaEntity quota, double perSecond, long untilMs, TreeMap<Long, Long> waitedMs) {
     boolean isOver(long nowMs) {
       return waitedMs.lastKey() <= nowMs / MINUTE_MS - MINUTES;
-    }
-  }
-
-  /**
-   * The recent waits of those who share a quota.
-   *
-   * @param client for people, such as {@code user billing}
-   * @param quota whom the quota was set for; it may be for each of many clients
-   * @param waitedMs the sum over all connections
-   * @param overForMs how long ago the last wait ended; 0 if it goes on
-   */
-  public record Wait(
-      QuotaKind kind,
-      String client,
-      QuotaEntity quota,
-      double perSecond,
-      long waitedMs,
-      long overForMs) {
-    /** One line for {@code dure doctor} and the console; names are encoded as in a URL. */
-    public String text() {
-      var text =
-          new StringBuilder(
-              "client=%s&quota=%s&limit=%s&waitedMs=%d&overForMs=%d"
-                  .formatted(encoded(client), kind.key(), perSecond, waitedMs, overForMs));
-      for (QuotaEntity.Part part : quota.parts()) {
-        text.append('&').append(part.kind().kafkaName()).append('=');
-        text.append(encoded(part.name().orElse("")));
-      }
-      return text.toString();
-    }
-
-    private static String encoded(String text) {
-      return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
   }
 
@@ -92,24 +59,28 @@ public final class RecentWaits {
   }
 
   /** Whoever waited longest comes first. */
-  public List<Wait> all(long nowMs) {
+  public List<QuotaWait> all(long nowMs) {
     return all.entrySet().stream()
         .filter(each -> !each.getValue().isOver(nowMs))
         .map(each -> wait(each.getKey(), each.getValue(), nowMs))
-        .sorted(Comparator.comparingLong(Wait::waitedMs).reversed())
+        .sorted(Comparator.comparingLong(QuotaWait::waitedMs).reversed())
         .toList();
   }
 
-  private static Wait wait(Subject subject, Sums sums, long nowMs) {
+  private static QuotaWait wait(Subject subject, Sums sums, long nowMs) {
     long waitedMs =
         sums.waitedMs().tailMap(nowMs / MINUTE_MS - MINUTES, false).values().stream()
             .mapToLong(Long::longValue)
             .sum();
-    return new Wait(
-        subject.kind(),
+    Map<String, String> target = new HashMap<>();
+    sums.quota()
+        .parts()
+        .forEach(part -> target.put(part.kind().kafkaName(), part.name().orElse("")));
+    return new QuotaWait(
         subject.client(),
-        sums.quota(),
+        subject.kind().key(),
         sums.perSecond(),
+        target,
         waitedMs,
         Math.max(0, nowMs - sums.untilMs()));
   }

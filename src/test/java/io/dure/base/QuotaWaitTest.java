@@ -1,4 +1,4 @@
-package io.dure.doctor;
+package io.dure.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,5 @@
-package io.dure.doctor;
+package io.dure.base;
 
-import io.dure.base.PrintableText;
-import io.dure.base.ShellWord;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -60,12 +58,28 @@ public record QuotaWait(
     }
   }
 
+  /** One line for the old resources. */
+  public String text() {
+    var text =
+        new StringBuilder(
+            "client=%s&quota=%s&limit=%s&waitedMs=%d&overForMs=%d"
+                .formatted(
+                    java.net.URLEncoder.encode(client, StandardCharsets.UTF_8),
+                    quota,
+                    limit,
+                    waitedMs,
+                    overForMs));
+    target.forEach((kind, name) ->
+        text.append("&" + kind + "=" + java.net.URLEncoder.encode(name, StandardCharsets.UTF_8)));
+    return text.toString();
+  }
+
   /**
    * Returns the options of {@code dure quota set} for this quota.
    *
    * @param times by how much its value is to be multiplied
    */
-  String options(int times) {
+  public String options(int times) {
     List<String> options = new ArrayList<>();
     for (String kind : List.of("user", "client-id", "ip")) {
       if (target.containsKey(kind)) {

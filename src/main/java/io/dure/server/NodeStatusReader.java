@@ -1,0 +1,59 @@
+package io.dure.server;
+
+import io.dure.base.Clock;
+import io.dure.broker.ApiHandlers;
+import io.dure.net.tls.Tls;
+import io.dure.rpc.NodeStatus;
+import io.dure.runtime.Node;
+import io.dure.runtime.partition.Partitions;
+import java.io.File;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Collects the status of this node. Blocks briefly. Thread-safe. */
+record NodeStatusReader(
+    Node node,
+    Supplier<Optional<ApiHandlers>> handlers,
+    File dataDirectory,
+    List<String> openAddresses,
+    Optional<Tls> tls,
+    Supplier<Optional<Double>> flushP99Ms,
+    Clock clock)
+    implements Supplier<NodeStatus> {
+  /** A stalled event loop must not delay the rest of the status beyond the sender's timeout. */
+  private static final long LOOPS_WAIT_MS = 500;
+
+  @Override
+  public NodeStatus get() {
+    var failures = new CompletableFuture<List<Partitions.Failure>>();
+    node.partitions().failures(Runnable::run, failures::complete);
+    List<String> failed =
+        failures.completeOnTimeout(List.of(), LOOPS_WAIT_MS, TimeUnit.MILLISECONDS).join().stream()
+            .map(Partitions.Failure::folder)
+            .sorted()
+            .toList();
+    Map<Integer, Long> unheard = new LinkedHashMap<>();
+    node.unheard().forEach((other, silentMs) -> unheard.put(other.value(), silentMs));
+    long wallMs = clock.wallMs();
+    return new NodeStatus(
+        unheard,
+        handlers.get().map(apis -> apis.quotas().recentWaits()).orElse(List.of()),
+        openAddresses,
+        node.memory().shares().stream().map(NodeStatus.Share::of).toList(),
+        Optional.of(wallMs),
+        Optional.of(
+            new NodeStatus.Disk(
+                dataDirectory.getPath(),
+                dataDirectory.getTotalSpace(),
+                dataDirectory.getUsableSpace(),
+                node.diskIsLow())),
+        failed,
+        flushP99Ms.get(),
+        tls.map(certificates -> certificates.expiresMs() - wallMs));
+  }
+}
