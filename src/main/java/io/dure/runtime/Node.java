@@ -27,7 +27,6 @@ import io.dure.runtime.metadata.MetadataHost;
 import io.dure.runtime.metadata.MetadataMemory;
 import io.dure.runtime.metadata.MetadataStatus;
 import io.dure.runtime.partition.CoordinatorListeners;
-import io.dure.runtime.partition.EpochChecks;
 import io.dure.runtime.partition.LoopReplicas;
 import io.dure.runtime.partition.PartitionMetrics;
 import io.dure.runtime.partition.PartitionRouter;
@@ -153,7 +152,6 @@ public final class Node {
               metadata.published(),
               new CoordinatorListeners(listeners),
               replicaSettings,
-              new EpochChecks(contexts.get(i), requests),
               requests));
     }
     this.partitions = new PartitionRouter(List.copyOf(shards), metadata.published(), listeners);

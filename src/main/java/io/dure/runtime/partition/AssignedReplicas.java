@@ -36,7 +36,10 @@ final class AssignedReplicas {
   private final LoopContext context;
   private final Predicate<PartitionId> owned;
   private final FailedReplicas failed;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
+  private final ReplicaHost.Owner owner;
+  private final ReplicaTicker ticker;
+  private final ProducerMemory producerMemory;
   private final ReplicaOpenQueue openQueue;
   private final ReplicaRemoval removal;
   private final Map<PartitionId, ReplicaHost> hosts = new HashMap<>();
@@ -49,14 +52,18 @@ final class AssignedReplicas {
    * @param owned whether this loop owns a partition
    */
   AssignedReplicas(
-      LoopContext context,
+      ReplicaServices services,
       Predicate<PartitionId> owned,
-      FailedReplicas failed,
-      LoopReplicas loopReplicas) {
-    this.context = context;
+      ReplicaHost.Owner owner,
+      ReplicaTicker ticker,
+      ProducerMemory producerMemory) {
+    this.context = services.context();
+    this.owner = owner;
+    this.ticker = ticker;
+    this.producerMemory = producerMemory;
     this.owned = owned;
-    this.failed = failed;
-    this.loopReplicas = loopReplicas;
+    this.failed = new FailedReplicas(context, services.metadata());
+    this.services = services;
     this.openQueue =
         new ReplicaOpenQueue(context.loop(), context.settings().openedAtOnce(), this::openIfWanted);
     this.removal =
@@ -278,6 +285,7 @@ final class AssignedReplicas {
     Optional<ReplicaHost> opened = opened(folder, topic, partition, settings);
     opened.ifPresent(host -> {
       hosts.put(partition.id(), host);
+      producerMemory.onOpened(host.log().evictableProducers());
       host.begin();
     });
     return opened;
@@ -328,7 +336,7 @@ final class AssignedReplicas {
             .logOpener()
             .open(partition.id(), folder, settings, context.states().of(partition.id()), leastEnd);
     PartitionFolders.mark(context.disk(), folder, topic.id());
-    return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, context, loopReplicas);
+    return new ReplicaHost(partition, topic, incarnation.orElseThrow(), log, services, owner);
   }
 
   // ---- removal ----
@@ -363,31 +371,13 @@ final class AssignedReplicas {
   }
 
   private void drop(ReplicaHost host) {
-    loopReplicas.ticker().remove(host);
+    ticker.remove(host);
     host.discard(() -> removal.delete(host.folder(), host.id()));
   }
 
-  /** The disk failed under an open replica, which has closed itself. */
-  void onFailed(ReplicaHost host, DiskException why) {
-    failed.add(host.id(), host.folder(), String.valueOf(why.getMessage()));
-    removeAtTurnEnd(host);
-  }
-
-  /** An open replica has found damage that it cannot go on with, and has closed itself. */
-  void onDamaged(ReplicaHost host, DiskException why) {
-    failed.addDamaged(host.id(), host.folder(), String.valueOf(why.getMessage()));
-    removeAtTurnEnd(host);
-  }
-
-  /** The leader lacks committed records of an open replica, which closes itself. */
-  void onCommittedRecordsLost(ReplicaHost host, String reason) {
-    failed.addSetAside(host.id(), host.folder(), reason);
-    removeAtTurnEnd(host);
-  }
-
-  /** A caller may be iterating over the replicas. */
-  private void removeAtTurnEnd(ReplicaHost host) {
-    loopReplicas.ticker().remove(host);
+  /** Removes a replica that has closed itself. A caller may be iterating over the replicas. */
+  void removeAtTurnEnd(ReplicaHost host) {
+    ticker.remove(host);
     context.loop().atTurnEnd(() -> hosts.remove(host.id(), host));
   }
 
@@ -397,7 +387,7 @@ final class AssignedReplicas {
     // A clean stop must not make a replica look verified that no leader has matched.
     boolean unverified =
         hosts.values().stream()
-            .anyMatch(host -> host.assurance().isUnverified(host.id(), loopReplicas.metadata()));
+            .anyMatch(host -> host.assurance().isUnverified(host.id(), services.metadata()));
     if (incarnation.isEmpty() || !openQueue.isEmpty() || failed.count() > 0 || unverified) {
       context.states().onLogsLeftUnopened();
     }

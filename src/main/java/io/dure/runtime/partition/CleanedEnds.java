@@ -7,10 +7,9 @@ import io.dure.runtime.peer.BrokerRequests;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Both sides of {@link CleanedEnd}. */
+/** Requests how far the other replicas have compacted their logs. */
 final class CleanedEnds {
   /** The compactions of an event loop wait at most this long for the responses. */
   private static final long TIMEOUT_MS = 1_000;
@@ -47,11 +46,5 @@ final class CleanedEnds {
             }
           });
     }
-  }
-
-  static Optional<CleanedEnd.Response> respond(CleanedEnd request, LoopReplicas replicas) {
-    return replicas
-        .host(request.partition())
-        .map(host -> new CleanedEnd.Response(host.log().cleanedEnd()));
   }
 }

@@ -32,10 +32,10 @@ public final class CoordinatorListeners {
     this.byTopic = byTopic;
   }
 
-  void opened(ReplicaHost host, int epoch, LoopReplicas loopReplicas) {
+  void opened(ReplicaHost host, int epoch, ProducerAdmission admission) {
     LeadershipListener listener = byTopic.get(host.topicName());
     if (listener != null && told.putIfAbsent(host, listener) == null) {
-      listener.opened(host.id(), epoch, new Led(host, loopReplicas, epoch));
+      listener.opened(host.id(), epoch, new Led(host, admission, epoch));
     }
   }
 
@@ -66,11 +66,11 @@ public final class CoordinatorListeners {
   }
 
   /** A partition while this node leads {@code epoch}. */
-  private record Led(ReplicaHost host, LoopReplicas loopReplicas, int epoch)
+  private record Led(ReplicaHost host, ProducerAdmission admission, int epoch)
       implements LedPartition {
     @Override
     public Executor loop() {
-      return loopReplicas.loop();
+      return host.services().loop();
     }
 
     @Override
@@ -95,19 +95,20 @@ public final class CoordinatorListeners {
 
     @Override
     public void append(List<KeyValue> records, Consumer<AppendOutcome> done) {
-      host.appends().appendRecords(epoch, records, done);
+      new PartitionAppends(host, admission).appendRecords(epoch, records, done);
     }
 
     @Override
     public Preparation prepareTransactional(long producerId, short producerEpoch) {
-      return host.transactions()
+      return new TransactionalAppends(host, admission)
           .prepare(epoch, new TxnWriter(producerId, producerEpoch, 0, false), false);
     }
 
     @Override
     public Optional<AppendOutcome.Refused> transactionalRefusal(
         long producerId, short producerEpoch, VerificationGuard guard) {
-      return host.transactions().refusal(epoch, producerId, producerEpoch, guard);
+      return new TransactionalAppends(host, admission)
+          .refusal(epoch, producerId, producerEpoch, guard);
     }
 
     @Override
@@ -117,7 +118,8 @@ public final class CoordinatorListeners {
         VerificationGuard guard,
         List<KeyValue> records,
         Consumer<AppendOutcome> done) {
-      host.transactions().appendRecords(epoch, producerId, producerEpoch, guard, records, done);
+      new TransactionalAppends(host, admission)
+          .appendRecords(epoch, producerId, producerEpoch, guard, records, done);
     }
   }
 }

@@ -2,7 +2,6 @@ package io.dure.runtime.partition;
 
 import io.dure.base.DiskException;
 import io.dure.rpc.PeerRequest.PrepareCopy;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,16 +14,8 @@ final class CopyPreparation {
 
   private CopyPreparation() {}
 
-  static Optional<PrepareCopy.Response> respond(PrepareCopy request, LoopReplicas replicas) {
-    boolean ready =
-        replicas
-            .host(request.partition())
-            .map(host -> prepare(host, request.epoch(), request.purgedEnd()))
-            .orElse(false);
-    return Optional.of(new PrepareCopy.Response(ready));
-  }
-
-  private static boolean prepare(ReplicaHost host, int epoch, long purgedEnd) {
+  /** Returns whether the follower is ready for the records. */
+  static boolean prepare(ReplicaHost host, int epoch, long purgedEnd) {
     if (host.isClosed()
         || !host.partition().isCopying()
         || host.partition().adoptedEpoch() != epoch) {

@@ -2,6 +2,7 @@ package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.partition.ReplicaHost.FenceRequest;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,9 +14,6 @@ import java.util.Map;
  * turn of the loop are sent in one message. Accessed only from that loop.
  */
 final class FenceHandler {
-  /** A fence request, to be answered when the replica's new epoch is durable. */
-  record FenceRequest(NodeId by, int controllerEpoch) {}
-
   private final LoopContext context;
   private final AssignedReplicas assigned;
   private final Map<FenceRequest, List<PeerMessage.FencedAt>> answers = new LinkedHashMap<>();
@@ -83,7 +81,7 @@ final class FenceHandler {
                 context
                     .sender()
                     .send(
-                        request.by(),
+                        request.controller(),
                         new PeerMessage.Fenced(
                             request.controllerEpoch(),
                             incarnation,

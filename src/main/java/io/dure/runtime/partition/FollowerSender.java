@@ -13,6 +13,7 @@ import io.dure.runtime.host.ReplicationThrottle;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /**
  * Sends records and messages of one replica to the other replicas. It limits the records that wait
@@ -39,20 +40,23 @@ final class FollowerSender {
 
   private final PartitionId id;
   private final LoopContext context;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
+  private final LongConsumer onDamage;
   private final GroupCommitLog groupCommitLog;
   private final PreparedCopies preparedCopies;
 
   FollowerSender(
       PartitionId id,
       LoopContext context,
-      LoopReplicas loopReplicas,
-      GroupCommitLog groupCommitLog) {
+      ReplicaServices services,
+      GroupCommitLog groupCommitLog,
+      LongConsumer onDamage) {
     this.id = id;
     this.context = context;
-    this.loopReplicas = loopReplicas;
+    this.services = services;
+    this.onDamage = onDamage;
     this.groupCommitLog = groupCommitLog;
-    this.preparedCopies = new PreparedCopies(id, groupCommitLog.log(), loopReplicas);
+    this.preparedCopies = new PreparedCopies(id, groupCommitLog.log(), services);
   }
 
   void message(NodeId to, ReplicaMessage message) {
@@ -88,7 +92,7 @@ final class FollowerSender {
       if (!e.isCorrupt()) {
         throw e;
       }
-      loopReplicas.host(id).ifPresent(host -> host.lookForDamage(wanted.from()));
+      onDamage.accept(wanted.from());
       return wanted.from();
     }
     records.ifPresent(span ->
@@ -102,7 +106,7 @@ final class FollowerSender {
    * the next tick.
    */
   private Optional<BatchSpan> forLearner(NodeId to, long from, long upTo) {
-    List<ReplicationThrottle.Limit> limits = loopReplicas.copyLimits(id, to);
+    List<ReplicationThrottle.Limit> limits = services.copyLimits(id, to);
     long nowMs = context.clock().nowMs();
     int allowed = context.replicationThrottle().allowed(limits, GroupCommitLog.PUSH_BYTES, nowMs);
     if (allowed == 0) {

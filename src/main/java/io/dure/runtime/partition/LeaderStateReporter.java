@@ -19,15 +19,15 @@ final class LeaderStateReporter {
   private static final long REPEAT_MS = 250;
 
   private final PartitionId id;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
   private Set<NodeId> keepingUp = Set.of();
   private Set<NodeId> inSync = Set.of();
   private Map<NodeId, Long> unreachableSinceMs = Map.of();
   private long repeatMs;
 
-  LeaderStateReporter(PartitionId id, LoopReplicas loopReplicas) {
+  LeaderStateReporter(PartitionId id, ReplicaServices services) {
     this.id = id;
-    this.loopReplicas = loopReplicas;
+    this.services = services;
   }
 
   /** Sets the replicas that keep up with this leader's log. */
@@ -53,10 +53,10 @@ final class LeaderStateReporter {
     }
     Set<NodeId> now = reported(image);
     if (!now.isEmpty() && !now.equals(image.inSync())) {
-      loopReplicas.toController(new PeerMessage.InSync(id, ledEpoch, now));
+      services.toController(new PeerMessage.InSync(id, ledEpoch, now));
     }
     if (opened && image.epoch() == ledEpoch && !image.earlier().isEmpty()) {
-      loopReplicas.toController(new PeerMessage.Opened(id, ledEpoch));
+      services.toController(new PeerMessage.Opened(id, ledEpoch));
     }
   }
 
@@ -75,7 +75,7 @@ final class LeaderStateReporter {
         inSync = without(inSync, node);
         // A dead broker is shown as missing anyway. Two metadata records per partition and restart
         // would be a waste.
-        if (left || loopReplicas.metadata().image().isLive(node)) {
+        if (left || services.metadata().image().isLive(node)) {
           reported = without(reported, node);
         }
       }
@@ -94,18 +94,18 @@ final class LeaderStateReporter {
    * is cut off still seems to keep up.
    */
   private boolean isAway(NodeId node) {
-    if (loopReplicas.context().peerLiveness().reachable(node)) {
+    if (services.context().peerLiveness().reachable(node)) {
       if (unreachableSinceMs.containsKey(node)) {
         unreachableSinceMs.remove(node);
       }
       return false;
     }
-    long nowMs = loopReplicas.context().clock().nowMs();
+    long nowMs = services.context().clock().nowMs();
     if (unreachableSinceMs.isEmpty()) {
       unreachableSinceMs = new HashMap<>(2);
     }
     long sinceMs = unreachableSinceMs.computeIfAbsent(node, _ -> nowMs);
-    return nowMs - sinceMs >= loopReplicas.replicaSettings().inSyncSettleMs();
+    return nowMs - sinceMs >= services.replicaSettings().inSyncSettleMs();
   }
 
   /** Whether the message has to be repeated now. */

@@ -2,7 +2,9 @@ package io.dure.runtime.partition;
 
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Tells the controller the size and write rate of the partitions that one event loop leads. It goes
@@ -22,7 +24,8 @@ final class LoadReporter {
 
   private static final int MAX_ROUNDS_BETWEEN = 32;
 
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
+  private final Supplier<Collection<ReplicaHost>> hosts;
   private final long roundMs;
   private final long everyMs;
   private List<ReplicaHost> round = List.of();
@@ -34,8 +37,9 @@ final class LoadReporter {
   /**
    * @param roundMs duration of a round, unless there are too many partitions
    */
-  LoadReporter(LoopReplicas loopReplicas, long roundMs) {
-    this.loopReplicas = loopReplicas;
+  LoadReporter(ReplicaServices services, Supplier<Collection<ReplicaHost>> hosts, long roundMs) {
+    this.services = services;
+    this.hosts = hosts;
     this.roundMs = roundMs;
     this.everyMs = Math.min(PERIOD_MS, Math.max(1, roundMs / 10));
   }
@@ -56,17 +60,17 @@ final class LoadReporter {
       }
     }
     if (!changed.isEmpty()) {
-      loopReplicas.toController(new PeerMessage.Loads(changed));
+      services.toController(new PeerMessage.Loads(changed));
     }
   }
 
   private void beginRoundIfDue() {
-    int epoch = loopReplicas.metadata().leaderEpoch();
+    int epoch = services.metadata().leaderEpoch();
     boolean newController = epoch != controllerEpoch;
     controllerEpoch = epoch;
     rounds = newController ? 0 : rounds;
     if (newController || roundAt >= round.size()) {
-      round = List.copyOf(loopReplicas.hosts());
+      round = List.copyOf(hosts.get());
       roundAt = 0;
       rounds++;
     }

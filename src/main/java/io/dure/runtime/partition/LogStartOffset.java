@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,6 +31,15 @@ import java.util.function.Predicate;
  * replicas: deleted records stay deleted when leaders and replicas change.
  */
 final class LogStartOffset {
+  /** The replica whose log start this is. */
+  interface Host {
+    Set<NodeId> inSync();
+
+    void checkLeadership(Consumer<Boolean> done);
+
+    void onStartMoved(long batchStart);
+  }
+
   /** Period in which the start is sent again to followers that have not confirmed it. */
   private static final long RESEND_MS = 500;
 
@@ -39,7 +49,7 @@ final class LogStartOffset {
   /** Wall time at which no record has exceeded its retention time. */
   private static final long NOTHING_IS_OLD = Long.MIN_VALUE;
 
-  private final ReplicaHost host;
+  private final Host host;
   private final LoopContext context;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
@@ -53,11 +63,12 @@ final class LogStartOffset {
   private record Waiting(
       long offset, long deadlineMs, Executor caller, Consumer<DeleteOutcome> done) {}
 
-  LogStartOffset(ReplicaHost host, LoopContext context) {
+  LogStartOffset(
+      Host host, PartitionState partition, GroupCommitLog groupCommitLog, LoopContext context) {
     this.host = host;
     this.context = context;
-    this.groupCommitLog = host.groupCommitLog();
-    this.partition = host.partition();
+    this.groupCommitLog = groupCommitLog;
+    this.partition = partition;
   }
 
   // ---- retention ----
@@ -89,7 +100,8 @@ final class LogStartOffset {
     long everyMs = context.settings().retentionCheckMs();
     if (nextCheckMs == Long.MIN_VALUE) {
       // Spreads the first checks after a start, so that partitions are not all checked at once.
-      nextCheckMs = nowMs + Math.floorMod((host.id().hashCode() * 0x9E3779B9) >>> 1, everyMs);
+      nextCheckMs =
+          nowMs + Math.floorMod((partition.image().id().hashCode() * 0x9E3779B9) >>> 1, everyMs);
       return;
     }
     nextCheckMs = nowMs + everyMs;
@@ -279,7 +291,7 @@ final class LogStartOffset {
         .send(
             to,
             new PeerMessage.LogStart(
-                host.id(),
+                partition.image().id(),
                 partition.adoptedEpoch(),
                 groupCommitLog.log().startOffset(),
                 groupCommitLog.log().durableStart()));

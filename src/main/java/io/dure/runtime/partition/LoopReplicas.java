@@ -1,23 +1,22 @@
 package io.dure.runtime.partition;
 
+import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.log.format.TxnMarker;
 import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
-import io.dure.runtime.host.ReplicationThrottle;
-import io.dure.runtime.loop.ByteBudget;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.BrokerRequests;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -25,17 +24,10 @@ import java.util.function.Predicate;
  * and ticks on to them. Accessed only from that loop.
  */
 public final class LoopReplicas {
-  /** Period of the ticks. */
-  static final long TICK_MS = 50;
-
   private final LoopContext context;
-  private final MetadataView metadata;
+  private final ReplicaServices services;
   private final CoordinatorListeners listeners;
-  private final ReplicaSettings replicaSettings;
   private final EpochChecks epochs;
-  private final BrokerRequests brokerRequests;
-  private final ByteBudget waitingBytes;
-  private final PartitionMetrics metrics = new PartitionMetrics();
   private final AssignedReplicas assigned;
   private final FenceHandler fences;
   private final ReplicaTicker ticker;
@@ -44,9 +36,6 @@ public final class LoopReplicas {
   private final LoadReporter loads;
   private final ProducerMemory producerMemory;
   private final ProducerAdmission producerAdmission;
-
-  /** When each node last acknowledged further records of a partition that this loop leads. */
-  private final Map<NodeId, Long> progressMs = new HashMap<>();
 
   private boolean closed;
 
@@ -61,24 +50,18 @@ public final class LoopReplicas {
       MetadataView metadata,
       CoordinatorListeners listeners,
       ReplicaSettings replicaSettings,
-      EpochChecks epochs,
       BrokerRequests brokerRequests) {
     this.context = context;
-    this.metadata = metadata;
     this.listeners = listeners;
-    this.replicaSettings = replicaSettings;
-    this.epochs = epochs;
-    this.brokerRequests = brokerRequests;
-    this.waitingBytes = new ByteBudget(context.settings().waitingBytes());
-    this.assigned =
-        new AssignedReplicas(context, owned, new FailedReplicas(context, metadata), this);
-    this.fences = new FenceHandler(context, assigned);
+    this.services =
+        new ReplicaServices(context, metadata, replicaSettings, brokerRequests, this::image);
+    this.epochs = new EpochChecks(context, brokerRequests);
     this.ticker =
         new ReplicaTicker(
-            this::hosts, () -> context.peerLiveness().allReachable(assigned.image().brokers()));
+            this::hosts, () -> context.peerLiveness().allReachable(image().brokers()));
     this.compactor = new Compactor(context, brokerRequests, this::compactionCheckMs, this::hosts);
-    this.scrubber = new Scrubber(context, brokerRequests, this::hosts, metrics.scrub());
-    this.loads = new LoadReporter(this, context.settings().loadRoundMs());
+    this.scrubber = new Scrubber(context, brokerRequests, this::hosts, metrics().scrub());
+    this.loads = new LoadReporter(services, this::hosts, context.settings().loadRoundMs());
     this.producerMemory =
         new ProducerMemory(
             context.memory(),
@@ -87,13 +70,13 @@ public final class LoopReplicas {
             () ->
                 hosts().stream().filter(h -> !h.isClosed()).map(h -> h.log().evictableProducers()));
     this.producerAdmission = new ProducerAdmission(producerMemory, () -> hosts().size());
+    this.assigned = new AssignedReplicas(services, owned, new Callbacks(), ticker, producerMemory);
+    this.fences = new FenceHandler(context, assigned);
   }
 
   public void start() {
-    context.loop().schedule(TICK_MS, this::tick);
+    context.loop().schedule(ReplicaServices.TICK_MS, this::tick);
   }
-
-  // ---- shared by the replicas ----
 
   LoopContext context() {
     return context;
@@ -103,37 +86,12 @@ public final class LoopReplicas {
     return context.loop();
   }
 
-  MetadataView metadata() {
-    return metadata;
-  }
-
-  /** Bounds the bytes of all appends that wait to be committed. */
-  ByteBudget waitingBytes() {
-    return waitingBytes;
-  }
-
   public PartitionMetrics metrics() {
-    return metrics;
-  }
-
-  ReplicaSettings replicaSettings() {
-    return replicaSettings;
-  }
-
-  EpochChecks epochs() {
-    return epochs;
+    return services.metrics();
   }
 
   CoordinatorListeners listeners() {
     return listeners;
-  }
-
-  BrokerRequests brokerRequests() {
-    return brokerRequests;
-  }
-
-  ProducerMemory producerMemory() {
-    return producerMemory;
   }
 
   ProducerAdmission producerAdmission() {
@@ -144,42 +102,12 @@ public final class LoopReplicas {
     return compactor;
   }
 
-  Scrubber scrubber() {
-    return scrubber;
-  }
-
-  FenceHandler fences() {
-    return fences;
-  }
-
-  ReplicaTicker ticker() {
-    return ticker;
-  }
-
-  AssignedReplicas assigned() {
-    return assigned;
-  }
-
-  /** The limits on what a learner at {@code to} may copy from this node. */
-  List<ReplicationThrottle.Limit> copyLimits(PartitionId partition, NodeId to) {
-    return ReplicationThrottle.limits(assigned.image(), context.settings().self(), partition, to);
+  private ClusterImage image() {
+    return assigned.image();
   }
 
   long compactionCheckMs() {
     return assigned.inForce(BrokerKeys.CLEANER_BACKOFF_MS, context.settings().compactionCheckMs());
-  }
-
-  void onFollowerProgress(NodeId node) {
-    progressMs.put(node, context.clock().nowMs());
-  }
-
-  /** Whether the node has acknowledged further records of any partition since then. */
-  boolean hasProgressed(NodeId node, long sinceMs) {
-    return progressMs.getOrDefault(node, Long.MIN_VALUE) >= sinceMs;
-  }
-
-  void toController(PeerMessage message) {
-    metadata.leader().ifPresent(leader -> context.sender().send(leader, message));
   }
 
   // ---- the replicas ----
@@ -255,7 +183,7 @@ public final class LoopReplicas {
     failed().onTick(assigned.image(), nowMs);
     loads.onTick(nowMs);
     producerMemory.onTick(nowMs);
-    context.loop().schedule(TICK_MS, this::tick);
+    context.loop().schedule(ReplicaServices.TICK_MS, this::tick);
   }
 
   /** Closes all replicas, then runs {@code then}. Their files stay. */
@@ -263,5 +191,71 @@ public final class LoopReplicas {
     closed = true;
     ticker.clear();
     assigned.close(then);
+  }
+
+  /** Passes what happens to a replica to the parts of the loop that it concerns. */
+  private final class Callbacks implements ReplicaHost.Owner {
+    @Override
+    public void onBusy(ReplicaHost host) {
+      ticker.addBusy(host);
+    }
+
+    @Override
+    public void onLeads(ReplicaHost host) {
+      producerAdmission.onLeaderChange();
+    }
+
+    @Override
+    public void onOpened(ReplicaHost host, int epoch) {
+      listeners.opened(host, epoch, producerAdmission);
+    }
+
+    @Override
+    public void onMarkerCommitted(ReplicaHost host, TxnMarker marker, long offset) {
+      listeners.markerCommitted(host, marker, offset);
+    }
+
+    @Override
+    public void onResigned(ReplicaHost host, int epoch) {
+      listeners.resigned(host, epoch);
+    }
+
+    @Override
+    public void onFenced(ReplicaHost.FenceRequest request, PeerMessage.FencedAt response) {
+      fences.answer(request, response);
+    }
+
+    @Override
+    public void checkLeadership(ReplicaHost host, Consumer<Boolean> done) {
+      epochs.check(host, done);
+    }
+
+    @Override
+    public void lookForDamage(ReplicaHost host, long offset) {
+      scrubber.lookAt(host, offset);
+    }
+
+    @Override
+    public void onFailed(ReplicaHost host, DiskException why) {
+      failed().add(host.id(), host.folder(), String.valueOf(why.getMessage()));
+      assigned.removeAtTurnEnd(host);
+    }
+
+    @Override
+    public void onDamaged(ReplicaHost host, DiskException why) {
+      failed().addDamaged(host.id(), host.folder(), String.valueOf(why.getMessage()));
+      assigned.removeAtTurnEnd(host);
+    }
+
+    @Override
+    public void onCommittedRecordsLost(ReplicaHost host, String reason) {
+      failed().addSetAside(host.id(), host.folder(), reason);
+      assigned.removeAtTurnEnd(host);
+    }
+
+    @Override
+    public void reopen(PartitionId partition) {
+      failed().retry(partition);
+    }
   }
 }

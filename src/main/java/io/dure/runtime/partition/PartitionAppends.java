@@ -37,13 +37,15 @@ final class PartitionAppends {
           Optional.empty());
 
   private final ReplicaHost host;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
+  private final ProducerAdmission admission;
   private final PartitionState partition;
   private final GroupCommitLog groupCommitLog;
 
-  PartitionAppends(ReplicaHost host, LoopReplicas loopReplicas) {
+  PartitionAppends(ReplicaHost host, ProducerAdmission admission) {
     this.host = host;
-    this.loopReplicas = loopReplicas;
+    this.services = host.services();
+    this.admission = admission;
     this.partition = host.partition();
     this.groupCommitLog = host.groupCommitLog();
   }
@@ -58,15 +60,13 @@ final class PartitionAppends {
       Consumer<AppendOutcome> done) {
     if (host.isStepping()) {
       // A response callback called this method. The effects of the current event come first.
-      loopReplicas
-          .loop()
-          .execute(() -> append(batches, leaderEpoch, guard, deadlineMs, caller, done));
+      services.loop().execute(() -> append(batches, leaderEpoch, guard, deadlineMs, caller, done));
       return;
     }
     int sizeBytes = batches.remaining();
     Optional<AppendOutcome.Refused> refusal = refusal(sizeBytes, leaderEpoch);
     if (refusal.isPresent()) {
-      loopReplicas.metrics().refuse();
+      services.metrics().refuse();
       Loop.reply(caller, done, refusal.get());
       return;
     }
@@ -74,7 +74,7 @@ final class PartitionAppends {
       case ProducerVerdict.Accepted _ when !partition.enoughDiskSpace(sizeBytes) -> {
         // Of Kafka's errors about disks this is the one that clients retry, after they have asked
         // for the leader.
-        loopReplicas.metrics().refuse();
+        services.metrics().refuse();
         Loop.reply(caller, done, partition.refused(WireError.KAFKA_STORAGE_ERROR, NO_ROOM));
       }
       case ProducerVerdict.Accepted _ -> appendIfAdmitted(batches, deadlineMs, caller, done);
@@ -82,7 +82,7 @@ final class PartitionAppends {
       case ProducerVerdict.OldDuplicate(long endOffset) ->
           replyWhenCommitted(endOffset, OLD_DUPLICATE, deadlineMs, caller, done);
       case ProducerVerdict.Refused refused -> {
-        loopReplicas.metrics().refuse();
+        services.metrics().refuse();
         Loop.reply(caller, done, refused(refused, guard));
       }
     }
@@ -91,19 +91,17 @@ final class PartitionAppends {
   private void appendIfAdmitted(
       ByteBuffer batches, long deadlineMs, Executor caller, Consumer<AppendOutcome> done) {
     Optional<String> rejection =
-        loopReplicas
-            .producerAdmission()
-            .rejection(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
+        admission.rejection(host.id(), host.topicName(), groupCommitLog.log().producers(), batches);
     if (rejection.isPresent()) {
       // All clients retry this error, without a metadata request.
-      loopReplicas.metrics().refuse();
+      services.metrics().refuse();
       Loop.reply(caller, done, partition.refused(WireError.NOT_ENOUGH_REPLICAS, rejection.get()));
       return;
     }
     int sizeBytes = batches.remaining();
     appendNow(batches, deadlineMs, caller, done)
-        .ifPresent(info ->
-            loopReplicas.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
+        .ifPresent(
+            info -> services.metrics().appended(info.endOffset() - info.baseOffset(), sizeBytes));
   }
 
   /** The guard if it is of the epoch that this node leads now, or else none. */
@@ -162,12 +160,12 @@ final class PartitionAppends {
       // majority does not know whether there is one.
       return Optional.of(
           partition.refused(
-              loopReplicas.metadata().isMinority()
+              services.metadata().isMinority()
                   ? WireError.NOT_LEADER_OR_FOLLOWER
                   : WireError.NOT_ENOUGH_REPLICAS,
               "too few replicas are within reach to commit it"));
     }
-    if (!loopReplicas.waitingBytes().allows(sizeBytes)) {
+    if (!services.waitingBytes().allows(sizeBytes)) {
       return Optional.of(
           partition.refused(
               WireError.REQUEST_TIMED_OUT, "too much is waiting to be committed already"));
@@ -182,7 +180,7 @@ final class PartitionAppends {
   Optional<AppendInfo> appendNow(
       ByteBuffer batches, long deadlineMs, Executor caller, Consumer<AppendOutcome> done) {
     int sizeBytes = batches.remaining();
-    long sinceNs = loopReplicas.context().clock().nowNs();
+    long sinceNs = services.context().clock().nowNs();
     AppendInfo info;
     try {
       info = write(batches);
@@ -233,7 +231,7 @@ final class PartitionAppends {
       }
       throw e;
     } catch (RuntimeException e) {
-      throw loopReplicas.context().failed(host.id(), e);
+      throw services.context().failed(host.id(), e);
     }
   }
 
@@ -273,7 +271,7 @@ final class PartitionAppends {
    */
   void appendRecords(int epoch, List<KeyValue> records, Consumer<AppendOutcome> done) {
     if (host.isStepping()) {
-      loopReplicas.loop().execute(() -> appendRecords(epoch, records, done));
+      services.loop().execute(() -> appendRecords(epoch, records, done));
       return;
     }
     ByteBuffer bytes = batchOf(records).build();
@@ -294,12 +292,12 @@ final class PartitionAppends {
 
   /** Writes a checked batch of a coordinator. */
   void appendCoordinated(ByteBuffer batch, Consumer<AppendOutcome> done) {
-    long deadlineMs = loopReplicas.context().clock().nowMs() + COORDINATOR_WAIT_MS;
-    appendNow(batch, deadlineMs, loopReplicas.loop(), done);
+    long deadlineMs = services.context().clock().nowMs() + COORDINATOR_WAIT_MS;
+    appendNow(batch, deadlineMs, services.loop(), done);
   }
 
   BatchBuilder batchOf(List<KeyValue> records) {
-    long wallMs = loopReplicas.context().clock().plausibleWallMs();
+    long wallMs = services.context().clock().plausibleWallMs();
     var batch = new BatchBuilder();
     for (KeyValue record : records) {
       batch.add(Optional.of(record.key()), record.value(), wallMs);

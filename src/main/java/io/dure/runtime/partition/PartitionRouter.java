@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +45,18 @@ public final class PartitionRouter implements Partitions {
     return shards.get(loopOf(partition, shards.size()));
   }
 
+  /** Runs {@code found} with this node's replica, or else {@code absent}, on the owning loop. */
+  private void onReplica(
+      PartitionId partition, BiConsumer<LoopReplicas, ReplicaHost> found, Runnable absent) {
+    LoopReplicas loop = shardOf(partition);
+    loop.loop()
+        .run(() -> loop.host(partition).ifPresentOrElse(host -> found.accept(loop, host), absent));
+  }
+
+  private static TransactionalAppends transactions(LoopReplicas loop, ReplicaHost host) {
+    return new TransactionalAppends(host, loop.producerAdmission());
+  }
+
   /** The leader that the image names. */
   private Optional<Leadership> leaderOf(PartitionId partition) {
     return metadata
@@ -68,24 +81,16 @@ public final class PartitionRouter implements Partitions {
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          Optional<ReplicaHost> host = loopReplicas.host(partition);
-          if (host.isPresent()) {
-            host.get()
-                .clients()
+    onReplica(
+        partition,
+        (loop, host) ->
+            host.clients()
                 .afterLeaderChange(
                     batches.remaining(),
                     () ->
-                        host.get()
-                            .appends()
-                            .append(batches, leaderEpoch, guard, deadlineMs, caller, done));
-          } else {
-            Loop.reply(caller, done, refusedAbsent(partition));
-          }
-        });
+                        new PartitionAppends(host, loop.producerAdmission())
+                            .append(batches, leaderEpoch, guard, deadlineMs, caller, done)),
+        () -> Loop.reply(caller, done, refusedAbsent(partition)));
   }
 
   private AppendOutcome.Refused refusedAbsent(PartitionId partition) {
@@ -95,26 +100,21 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void prepareTransactional(
       PartitionId partition, TxnWriter writer, Executor caller, Consumer<Preparation> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          Optional<ReplicaHost> host = loopReplicas.host(partition);
-          if (host.isPresent()) {
-            host.get()
-                .clients()
+    onReplica(
+        partition,
+        (loop, host) ->
+            host.clients()
                 .afterLeaderChange(
                     0,
                     () ->
                         Loop.reply(
-                            caller, done, host.get().transactions().prepare(-1, writer, true)));
-          } else {
+                            caller, done, transactions(loop, host).prepare(-1, writer, true))),
+        () ->
             Loop.reply(
                 caller,
                 done,
-                new Preparation.Refused(absent(partition), "no replica here", leaderOf(partition)));
-          }
-        });
+                new Preparation.Refused(
+                    absent(partition), "no replica here", leaderOf(partition))));
   }
 
   @Override
@@ -125,115 +125,87 @@ public final class PartitionRouter implements Partitions {
       long deadlineMs,
       Executor caller,
       Consumer<AppendOutcome> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          Optional<ReplicaHost> host = loopReplicas.host(partition);
-          if (host.isPresent()) {
-            host.get()
-                .clients()
+    onReplica(
+        partition,
+        (loop, host) ->
+            host.clients()
                 .afterLeaderChange(
                     0,
                     () ->
-                        host.get()
-                            .transactions()
-                            .appendMarker(marker, leaderEpoch, deadlineMs, caller, done));
-          } else {
-            Loop.reply(caller, done, refusedAbsent(partition));
-          }
-        });
+                        transactions(loop, host)
+                            .appendMarker(marker, leaderEpoch, deadlineMs, caller, done)),
+        () -> Loop.reply(caller, done, refusedAbsent(partition)));
   }
 
   @Override
   public void describeProducers(
       PartitionId partition, Executor caller, Consumer<ProducersOutcome> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          ProducersOutcome outcome =
-              loopReplicas
-                  .host(partition)
-                  .<ProducersOutcome>map(host ->
-                      new ProducersOutcome.Found(
-                          host.log()
-                              .producerStates(loopReplicas.context().clock().plausibleWallMs())))
-                  .orElseGet(() -> new ProducersOutcome.Refused(absent(partition)));
-          Loop.reply(caller, done, outcome);
-        });
+    onReplica(
+        partition,
+        (loop, host) -> {
+          long wallMs = loop.context().clock().plausibleWallMs();
+          Loop.reply(caller, done, new ProducersOutcome.Found(host.log().producerStates(wallMs)));
+        },
+        () -> Loop.reply(caller, done, new ProducersOutcome.Refused(absent(partition))));
   }
 
   @Override
   public void copies(Executor caller, Consumer<List<Copy>> done) {
-    gather(0, new ArrayList<>(), caller, done);
+    gather(
+        0,
+        new ArrayList<>(),
+        (loop, found) -> loop.hosts().forEach(host -> found.add(copy(host))),
+        caller,
+        done);
   }
 
-  /** Adds the replicas of one loop after the other. */
-  private void gather(int loop, List<Copy> found, Executor caller, Consumer<List<Copy>> done) {
-    if (loop == shards.size()) {
+  private static Copy copy(ReplicaHost host) {
+    long lag = Math.max(0, host.partition().highWatermark() - host.log().endOffset());
+    return new Copy(host.id(), host.log().sizeBytes(), lag);
+  }
+
+  /** Collects results on one loop after the other, from {@code index} on. */
+  private <T> void gather(
+      int index,
+      List<T> found,
+      BiConsumer<LoopReplicas, List<T>> collect,
+      Executor caller,
+      Consumer<List<T>> done) {
+    if (index == shards.size()) {
       Loop.reply(caller, done, List.copyOf(found));
       return;
     }
-    LoopReplicas loopReplicas = shards.get(loop);
-    loopReplicas
-        .loop()
+    LoopReplicas loop = shards.get(index);
+    loop.loop()
         .execute(() -> {
-          for (ReplicaHost host : loopReplicas.hosts()) {
-            found.add(
-                new Copy(
-                    host.id(),
-                    host.log().sizeBytes(),
-                    Math.max(0, host.partition().highWatermark() - host.log().endOffset())));
-          }
-          gather(loop + 1, found, caller, done);
+          collect.accept(loop, found);
+          gather(index + 1, found, collect, caller, done);
         });
   }
 
   @Override
   public void failures(Executor caller, Consumer<List<Failure>> done) {
-    gatherFailures(0, new ArrayList<>(), caller, done);
+    gather(0, new ArrayList<>(), PartitionRouter::addFailures, caller, done);
   }
 
-  private void gatherFailures(
-      int loop, List<Failure> found, Executor caller, Consumer<List<Failure>> done) {
-    if (loop == shards.size()) {
-      Loop.reply(caller, done, List.copyOf(found));
-      return;
+  private static void addFailures(LoopReplicas loop, List<Failure> found) {
+    loop.failed().all().forEach(found::add);
+    for (ReplicaHost host : loop.hosts()) {
+      String directory = PartitionFolders.name(host.topicName(), host.id().index());
+      lacks(host).ifPresent(why -> found.add(new Failure(host.id(), directory, why)));
     }
-    LoopReplicas loopReplicas = shards.get(loop);
-    loopReplicas
-        .loop()
-        .execute(() -> {
-          loopReplicas.failed().all().forEach(found::add);
-          loopReplicas
-              .hosts()
-              .forEach(host ->
-                  lacks(host)
-                      .ifPresent(why ->
-                          found.add(
-                              new Failure(
-                                  host.id(),
-                                  PartitionFolders.name(host.topicName(), host.id().index()),
-                                  why))));
-          gatherFailures(loop + 1, found, caller, done);
-        });
   }
 
   @Override
   public void holding(PartitionId partition, Executor caller, Consumer<Optional<Holding>> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() ->
+    onReplica(
+        partition,
+        (loop, host) -> Loop.reply(caller, done, Optional.of(holding(host))),
+        () ->
             Loop.reply(
                 caller,
                 done,
-                loopReplicas
-                    .host(partition)
-                    .map(PartitionRouter::holding)
-                    .or(() ->
-                        loopReplicas.failed().find(partition).map(PartitionRouter::nothing))));
+                shardOf(partition).failed().find(partition).map(PartitionRouter::nothing)));
   }
 
   private static Holding holding(ReplicaHost host) {
@@ -266,52 +238,44 @@ public final class PartitionRouter implements Partitions {
   @Override
   public void read(
       PartitionId partition, ReadRequest request, Executor caller, Consumer<ReadOutcome> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          Consumer<ReadOutcome> answer =
-              outcome -> {
-                if (outcome instanceof ReadOutcome.Found found) {
-                  loopReplicas.metrics().read(found.slice().sizeBytes());
-                }
-                Loop.reply(caller, done, outcome);
-              };
-          Optional<ReplicaHost> host = loopReplicas.host(partition);
-          if (host.isPresent()) {
-            PartitionReads.read(host.get(), metadata.isMinority(), request, answer);
-          } else {
-            answer.accept(new ReadOutcome.Refused(absent(partition), leaderOf(partition), -1, -1));
-          }
-        });
+    onReplica(
+        partition,
+        (loop, host) ->
+            PartitionReads.read(
+                host,
+                metadata.isMinority(),
+                request,
+                outcome -> {
+                  if (outcome instanceof ReadOutcome.Found found) {
+                    loop.metrics().read(found.slice().sizeBytes());
+                  }
+                  Loop.reply(caller, done, outcome);
+                }),
+        () ->
+            Loop.reply(
+                caller,
+                done,
+                new ReadOutcome.Refused(absent(partition), leaderOf(partition), -1, -1)));
   }
 
   @Override
   public Watch watch(
       PartitionId partition, long offset, Isolation isolation, Executor caller, Runnable wake) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    CommitWatchers.Entry entry =
+    var entry =
         new CommitWatchers.Entry(offset, isolation == Isolation.READ_COMMITTED, caller, wake);
-    loopReplicas.loop().run(() -> watch(loopReplicas, partition, entry));
+    onReplica(partition, (_, host) -> watch(host, entry), entry::wake);
     return () ->
-        loopReplicas
-            .loop()
-            .run(() ->
-                loopReplicas
-                    .host(partition)
-                    .ifPresent(host -> host.clients().commitWatchers().remove(entry)));
+        onReplica(partition, (_, host) -> host.clients().commitWatchers().remove(entry), () -> {});
   }
 
-  private void watch(LoopReplicas loopReplicas, PartitionId partition, CommitWatchers.Entry entry) {
-    Optional<ReplicaHost> host = loopReplicas.host(partition);
-    if (host.isEmpty()
-        || entry.isDue(host.get().partition().highWatermark(), host.get().lastStable())
-        || (!host.get().partition().leads()
-            && !host.get().clients().leaderChange().isOnForDeposed()
+  private void watch(ReplicaHost host, CommitWatchers.Entry entry) {
+    if (entry.isDue(host.partition().highWatermark(), host.lastStable())
+        || (!host.partition().leads()
+            && !host.clients().leaderChange().isOnForDeposed()
             && !metadata.isMinority())) {
       entry.wake();
     } else {
-      host.get().clients().commitWatchers().add(entry);
+      host.clients().commitWatchers().add(entry);
     }
   }
 
@@ -322,19 +286,17 @@ public final class PartitionRouter implements Partitions {
       long deadlineMs,
       Executor caller,
       Consumer<DeleteOutcome> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          Optional<ReplicaHost> host = loopReplicas.host(partition);
-          if (host.isPresent() && host.get().partition().leads()) {
-            host.get().start().delete(offset, deadlineMs, caller, done);
+    onReplica(
+        partition,
+        (loop, host) -> {
+          if (host.partition().leads()) {
+            host.start().delete(offset, deadlineMs, caller, done);
           } else {
-            WireError error =
-                host.isPresent() ? WireError.NOT_LEADER_OR_FOLLOWER : absent(partition);
-            Loop.reply(caller, done, new DeleteOutcome.Refused(error, -1));
+            Loop.reply(
+                caller, done, new DeleteOutcome.Refused(WireError.NOT_LEADER_OR_FOLLOWER, -1));
           }
-        });
+        },
+        () -> Loop.reply(caller, done, new DeleteOutcome.Refused(absent(partition), -1)));
   }
 
   @Override
@@ -344,18 +306,18 @@ public final class PartitionRouter implements Partitions {
       int leaderEpoch,
       Executor caller,
       Consumer<LocateOutcome> done) {
-    LoopReplicas loopReplicas = shardOf(partition);
-    loopReplicas
-        .loop()
-        .run(() -> {
-          Consumer<LocateOutcome> answer = outcome -> Loop.reply(caller, done, outcome);
-          Optional<ReplicaHost> host = loopReplicas.host(partition);
-          if (host.isPresent()) {
-            PartitionReads.locate(host.get(), metadata.isMinority(), what, leaderEpoch, answer);
-          } else {
-            answer.accept(new LocateOutcome.Refused(absent(partition), leaderOf(partition)));
-          }
-        });
+    onReplica(
+        partition,
+        (loop, host) ->
+            PartitionReads.locate(
+                host,
+                metadata.isMinority(),
+                what,
+                leaderEpoch,
+                outcome -> Loop.reply(caller, done, outcome)),
+        () ->
+            Loop.reply(
+                caller, done, new LocateOutcome.Refused(absent(partition), leaderOf(partition))));
   }
 
   @Override
@@ -371,7 +333,10 @@ public final class PartitionRouter implements Partitions {
                   .forEach(host ->
                       loopReplicas
                           .listeners()
-                          .opened(host, host.partition().ledEpoch(), loopReplicas)));
+                          .opened(
+                              host,
+                              host.partition().ledEpoch(),
+                              loopReplicas.producerAdmission())));
     }
   }
 }

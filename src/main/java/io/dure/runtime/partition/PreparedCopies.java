@@ -29,13 +29,13 @@ final class PreparedCopies {
 
   private final PartitionId id;
   private final PartitionLog log;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
   private final Map<NodeId, Attempt> attempts = new HashMap<>(0);
 
-  PreparedCopies(PartitionId id, PartitionLog log, LoopReplicas loopReplicas) {
+  PreparedCopies(PartitionId id, PartitionLog log, ReplicaServices services) {
     this.id = id;
     this.log = log;
-    this.loopReplicas = loopReplicas;
+    this.services = services;
   }
 
   /**
@@ -66,8 +66,8 @@ final class PreparedCopies {
   private void request(NodeId follower, PrepareCopy request) {
     var attempt = new Attempt(request.purgedEnd());
     attempts.put(follower, attempt);
-    LoopContext context = loopReplicas.context();
-    loopReplicas
+    LoopContext context = services.context();
+    services
         .brokerRequests()
         .request(
             follower,

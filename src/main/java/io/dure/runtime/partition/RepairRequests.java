@@ -4,10 +4,12 @@ import io.dure.base.DiskException;
 import io.dure.log.LogRepair;
 import io.dure.log.PartitionLog;
 import io.dure.log.PurgeGuard;
+import io.dure.log.format.BatchSpan;
 import io.dure.rpc.PeerRequest.Batches;
 import io.dure.rpc.PeerRequest.CompactedRepair;
 import io.dure.rpc.PeerRequest.Repair;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Both sides of the requests for the records of a damaged range. A response holds committed records
@@ -46,36 +48,34 @@ final class RepairRequests {
     }
   }
 
-  static Optional<Batches> respond(Repair request, LoopReplicas replicas) {
-    return replicas
-        .host(request.partition())
-        .filter(host -> request.end() <= host.partition().highWatermark())
-        .flatMap(host -> {
-          try {
-            LogRepair log = host.log().repair();
-            return request.compacted()
-                ? log.asCompacted(request.from(), request.end())
-                : log.asWritten(request.from(), request.end());
-          } catch (DiskException e) {
-            host.lookForDamage(request.from());
-            return Optional.empty();
-          }
-        })
-        .map(span -> new Batches(span.bytes(), 0));
+  static Optional<Batches> respond(Repair request, ReplicaHost host) {
+    return ifCommitted(
+        host,
+        request.from(),
+        request.end(),
+        () -> {
+          LogRepair log = host.log().repair();
+          Optional<BatchSpan> records =
+              request.compacted()
+                  ? log.asCompacted(request.from(), request.end())
+                  : log.asWritten(request.from(), request.end());
+          return records.map(span -> new Batches(span.bytes(), 0));
+        });
   }
 
-  static Optional<Batches> respondCompacted(CompactedRepair request, LoopReplicas replicas) {
-    return replicas
-        .host(request.partition())
-        .filter(host -> request.end() <= host.partition().highWatermark())
-        .flatMap(host -> {
-          try {
-            return compactedBatches(request, host, replicas.compactor());
-          } catch (DiskException e) {
-            host.lookForDamage(request.from());
-            return Optional.empty();
-          }
-        });
+  static Optional<Batches> respond(CompactedRepair request, ReplicaHost host, Compactor compactor) {
+    return ifCommitted(
+        host, request.from(), request.end(), () -> compactedBatches(request, host, compactor));
+  }
+
+  private static Optional<Batches> ifCommitted(
+      ReplicaHost host, long from, long end, Supplier<Optional<Batches>> read) {
+    try {
+      return end <= host.partition().highWatermark() ? read.get() : Optional.empty();
+    } catch (DiskException e) {
+      host.lookForDamage(from);
+      return Optional.empty();
+    }
   }
 
   private static Optional<Batches> compactedBatches(

@@ -9,7 +9,7 @@ import io.dure.replication.ReplicaState;
 import io.dure.replication.Role;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.FenceHandler.FenceRequest;
+import io.dure.runtime.partition.ReplicaHost.FenceRequest;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.Optional;
 
@@ -22,7 +22,8 @@ final class ReplicaEffects {
   private final PartitionId id;
   private final ReplicaHost host;
   private final LoopContext context;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
+  private final ReplicaHost.Owner owner;
   private final GroupCommitLog groupCommitLog;
   private final PartitionState partition;
   private final LeaderStateReporter leaderState;
@@ -31,17 +32,18 @@ final class ReplicaEffects {
 
   ReplicaEffects(
       ReplicaHost host,
-      LoopContext context,
-      LoopReplicas loopReplicas,
+      ReplicaServices services,
+      ReplicaHost.Owner owner,
       LeaderStateReporter leaderState) {
     this.id = host.id();
     this.host = host;
-    this.context = context;
-    this.loopReplicas = loopReplicas;
+    this.context = services.context();
+    this.owner = owner;
+    this.services = services;
     this.groupCommitLog = host.groupCommitLog();
     this.partition = host.partition();
     this.leaderState = leaderState;
-    this.followers = new FollowerSender(id, context, loopReplicas, groupCommitLog);
+    this.followers = new FollowerSender(id, context, services, groupCommitLog, host::lookForDamage);
   }
 
   /** A fence request has arrived; the next answer to a fence goes to its sender. */
@@ -73,18 +75,18 @@ final class ReplicaEffects {
         host.onNext(new ReplicaEvent.Sent(e.to(), e.epoch(), sentTo));
       }
       case ReplicaEffect.AnswerFence e ->
-          newestFence.ifPresent(request -> loopReplicas.fences().answer(request, answer(e)));
+          newestFence.ifPresent(request -> owner.onFenced(request, answer(e)));
       case ReplicaEffect.Committed e -> onCommitted(e.highWatermark());
       case ReplicaEffect.Leads e -> {
         partition.onLeads(e.epoch());
-        loopReplicas.producerAdmission().onLeaderChange();
+        owner.onLeads(host);
         groupCommitLog.log().purgeGuard().onLeads();
         host.start().onLeads();
       }
       case ReplicaEffect.Opened e -> {
         partition.onOpened();
         reportToController();
-        loopReplicas.listeners().opened(host, e.epoch(), loopReplicas);
+        owner.onOpened(host, e.epoch());
         host.clients().commitWatchers().wakeAll();
       }
       case ReplicaEffect.Resigned e -> onResigned(e.epoch());
@@ -108,7 +110,7 @@ final class ReplicaEffects {
   private PeerMessage.FencedAt answer(ReplicaEffect.AnswerFence fenced) {
     Assurance assurance =
         host.assurance()
-            .onFenceResponse(id, host.replica(), loopReplicas.metadata(), context.clock().nowMs());
+            .onFenceResponse(id, host.replica(), services.metadata(), context.clock().nowMs());
     return new PeerMessage.FencedAt(
         id,
         fenced.epoch(),
@@ -128,8 +130,7 @@ final class ReplicaEffects {
     // answered, because that node may ask the coordinator at once.
     host.pendingMarkers()
         .committed(
-            highWatermark,
-            (marker, offset) -> loopReplicas.listeners().markerCommitted(host, marker, offset));
+            highWatermark, (marker, offset) -> owner.onMarkerCommitted(host, marker, offset));
     host.clients().committed(highWatermark, host.lastStable());
     host.start().onCommitted();
   }
@@ -142,7 +143,7 @@ final class ReplicaEffects {
     host.pendingMarkers().clear();
     host.start().onResigned();
     host.clients().resigned();
-    loopReplicas.listeners().resigned(host, epoch);
+    owner.onResigned(host, epoch);
   }
 
   /** Tells the controller what the committed image does not say yet of this leader. */

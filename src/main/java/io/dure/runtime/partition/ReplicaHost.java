@@ -8,6 +8,7 @@ import io.dure.durability.CommittedRecordsGuard;
 import io.dure.durability.DurabilityEvent;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.EpochHistory;
+import io.dure.log.format.TxnMarker;
 import io.dure.log.producer.ProducerTracker;
 import io.dure.log.settings.LogSettings;
 import io.dure.metadata.PartitionImage;
@@ -23,7 +24,7 @@ import io.dure.runtime.durability.OpenedLog;
 import io.dure.runtime.host.CompletenessReporter;
 import io.dure.runtime.host.GroupCommitLog;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.FenceHandler.FenceRequest;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.StrayFolders;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -38,11 +39,49 @@ import java.util.function.Consumer;
  * <p>Events are handled in the order of their arrival, each with all its {@link ReplicaEffects}
  * before the next one. Response callbacks may call back into this host.
  */
-public final class ReplicaHost implements DurabilityHost.Owner {
+public final class ReplicaHost implements DurabilityHost.Owner, LogStartOffset.Host {
+  /** The part of the event loop that holds its replicas. */
+  interface Owner {
+    /** Something happened to a replica that was idle. */
+    void onBusy(ReplicaHost host);
+
+    void onLeads(ReplicaHost host);
+
+    /** A commit quorum has joined the epoch that the replica leads. */
+    void onOpened(ReplicaHost host, int epoch);
+
+    void onMarkerCommitted(ReplicaHost host, TxnMarker marker, long offset);
+
+    void onResigned(ReplicaHost host, int epoch);
+
+    /** A fence is durable, and can be answered. */
+    void onFenced(FenceRequest request, PeerMessage.FencedAt response);
+
+    void checkLeadership(ReplicaHost host, Consumer<Boolean> done);
+
+    void lookForDamage(ReplicaHost host, long offset);
+
+    /** The disk failed under the replica, which has closed itself. */
+    void onFailed(ReplicaHost host, DiskException why);
+
+    /** The replica has found damage that it cannot continue with, and closes itself. */
+    void onDamaged(ReplicaHost host, DiskException why);
+
+    /** The leader lacks committed records of the replica, which closes itself. */
+    void onCommittedRecordsLost(ReplicaHost host, String reason);
+
+    /** The replica has closed after one of the last two events, and may be opened again. */
+    void reopen(PartitionId partition);
+  }
+
+  /** The sender of a fence. */
+  record FenceRequest(NodeId controller, int controllerEpoch) {}
+
   private final PartitionId id;
   private final String topicName;
   private final LoopContext context;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
+  private final Owner owner;
   private final GroupCommitLog groupCommitLog;
   private final CompletenessReporter completeness;
   private final Replica replica;
@@ -67,14 +106,15 @@ public final class ReplicaHost implements DurabilityHost.Owner {
       TopicImage topic,
       Incarnation incarnation,
       OpenedLog opened,
-      LoopContext context,
-      LoopReplicas loopReplicas) {
+      ReplicaServices services,
+      Owner owner) {
     PartitionLog log = opened.log();
     this.id = image.id();
     this.topicName = topic.name();
     this.beganEmpty = log.endOffset() == 0;
-    this.context = context;
-    this.loopReplicas = loopReplicas;
+    this.context = services.context();
+    this.owner = owner;
+    this.services = services;
     this.groupCommitLog = new GroupCommitLog(context, opened, this);
     this.completeness = new CompletenessReporter(opened);
     this.replica =
@@ -85,26 +125,25 @@ public final class ReplicaHost implements DurabilityHost.Owner {
             image.epoch(),
             log.history(),
             log.flushedEnd(),
-            loopReplicas.replicaSettings());
+            services.replicaSettings());
     replica.compactedBefore(log.lastCompactedEnd());
     this.partition = new PartitionState(image, topic.internal(), context, replica);
-    this.leaderState = new LeaderStateReporter(id, loopReplicas);
+    this.leaderState = new LeaderStateReporter(id, services);
     this.assurance = new ReplicaAssurance(opened.verdict());
-    this.start = new LogStartOffset(this, context);
+    this.start = new LogStartOffset(this, partition, groupCommitLog, context);
     this.activity = new ReplicaActivity(this, context);
   }
 
   private ReplicaWork work() {
     if (work.isEmpty()) {
-      var effects = new ReplicaEffects(this, context, loopReplicas, leaderState);
-      work = Optional.of(ReplicaWork.of(this, loopReplicas, effects));
+      var effects = new ReplicaEffects(this, services, owner, leaderState);
+      work = Optional.of(ReplicaWork.of(this, services, effects));
     }
     return work.get();
   }
 
   /** To be called once, when other objects can find the host. */
   void begin() {
-    loopReplicas.producerMemory().onOpened(log().evictableProducers());
     groupCommitLog.flushWhatIsNot();
   }
 
@@ -146,12 +185,8 @@ public final class ReplicaHost implements DurabilityHost.Owner {
     return partition;
   }
 
-  PartitionAppends appends() {
-    return work().appends();
-  }
-
-  TransactionalAppends transactions() {
-    return new TransactionalAppends(this, loopReplicas, appends());
+  ReplicaServices services() {
+    return services;
   }
 
   /** Markers that are in the log and not committed yet. */
@@ -174,7 +209,8 @@ public final class ReplicaHost implements DurabilityHost.Owner {
   }
 
   /** See {@link LeaderStateReporter#inSync}. */
-  Set<NodeId> inSync() {
+  @Override
+  public Set<NodeId> inSync() {
     return leaderState.inSync();
   }
 
@@ -224,13 +260,14 @@ public final class ReplicaHost implements DurabilityHost.Owner {
    * Tells {@code done} whether this node leads the partition, and no other node led it in a later
    * epoch when this method was called.
    */
-  void checkLeadership(Consumer<Boolean> done) {
-    loopReplicas.epochs().check(this, done);
+  @Override
+  public void checkLeadership(Consumer<Boolean> done) {
+    owner.checkLeadership(this, done);
   }
 
   /** Has the log scrubbed from {@code offset} on, where damage was found. */
   void lookForDamage(long offset) {
-    loopReplicas.scrubber().lookAt(this, offset);
+    owner.lookForDamage(this, offset);
   }
 
   // ---- events ----
@@ -303,7 +340,7 @@ public final class ReplicaHost implements DurabilityHost.Owner {
       start.onFollowerBegan(from);
     }
     if (work().stuckLeader().acknowledged() > acknowledged) {
-      loopReplicas.onFollowerProgress(from);
+      services.onFollowerProgress(from);
     }
     if (wasComplete && replica.state().isIncomplete()) {
       completeness.becameIncomplete();
@@ -328,7 +365,8 @@ public final class ReplicaHost implements DurabilityHost.Owner {
   }
 
   /** The log's first batch begins at {@code batchStart} now. */
-  void onStartMoved(long batchStart) {
+  @Override
+  public void onStartMoved(long batchStart) {
     on(new ReplicaEvent.StartMoved(batchStart));
   }
 
@@ -425,7 +463,7 @@ public final class ReplicaHost implements DurabilityHost.Owner {
     long nowMs = context.clock().nowMs();
     replica.advanceTime(nowMs);
     if (activity.onEvent(nowMs)) {
-      loopReplicas.ticker().addBusy(this);
+      owner.onBusy(this);
     }
     step(event);
   }
@@ -517,7 +555,7 @@ public final class ReplicaHost implements DurabilityHost.Owner {
     log().evictableProducers().track(ProducerTracker.NONE);
     groupCommitLog.abandon();
     endLeadership();
-    loopReplicas.assigned().onFailed(this, why);
+    owner.onFailed(this, why);
   }
 
   /**
@@ -530,9 +568,9 @@ public final class ReplicaHost implements DurabilityHost.Owner {
     }
     stepping = false;
     work().events().clear();
-    loopReplicas.assigned().onDamaged(this, damage);
+    owner.onDamaged(this, damage);
     groupCommitLog.recoverFrom(history().end(), String.valueOf(damage.getMessage()));
-    close(() -> loopReplicas.failed().retry(id));
+    close(() -> owner.reopen(id));
   }
 
   /**
@@ -546,11 +584,11 @@ public final class ReplicaHost implements DurabilityHost.Owner {
             ? Optional.empty()
             : CommittedRecordsGuard.violation(message, replica, durability().storedEnd());
     violation.ifPresent(reason -> {
-      loopReplicas.assigned().onCommittedRecordsLost(this, reason);
+      owner.onCommittedRecordsLost(this, reason);
       close(() -> {
         long wallMs = context.clock().plausibleWallMs();
         StrayFolders.trySetAside(context.disk(), folder(), wallMs, reason);
-        loopReplicas.failed().retry(id);
+        owner.reopen(id);
       });
     });
     return violation.isPresent();

@@ -22,16 +22,36 @@ public record ReplicaRequestHandlers(
     handlers.register(
         PeerRequest.AdoptedEpochs.class,
         (request, respond) -> respond.accept(Optional.of(EpochChecks.respond(request, states))));
-    register(PeerRequest.Repair.class, PeerRequest.Repair::partition, RepairRequests::respond);
+    register(
+        PeerRequest.Repair.class,
+        PeerRequest.Repair::partition,
+        (request, loop) ->
+            loop.host(request.partition()).flatMap(host -> RepairRequests.respond(request, host)));
     register(
         PeerRequest.CompactedRepair.class,
         PeerRequest.CompactedRepair::partition,
-        RepairRequests::respondCompacted);
-    register(PeerRequest.CleanedEnd.class, PeerRequest.CleanedEnd::partition, CleanedEnds::respond);
+        (request, loop) ->
+            loop.host(request.partition())
+                .flatMap(host -> RepairRequests.respond(request, host, loop.compactor())));
+    register(
+        PeerRequest.CleanedEnd.class,
+        PeerRequest.CleanedEnd::partition,
+        (request, loop) ->
+            loop.host(request.partition())
+                .map(host -> new PeerRequest.CleanedEnd.Response(host.log().cleanedEnd())));
     register(
         PeerRequest.PrepareCopy.class,
         PeerRequest.PrepareCopy::partition,
-        CopyPreparation::respond);
+        ReplicaRequestHandlers::prepareCopy);
+  }
+
+  private static Optional<PeerRequest.PrepareCopy.Response> prepareCopy(
+      PeerRequest.PrepareCopy request, LoopReplicas loop) {
+    boolean ready =
+        loop.host(request.partition())
+            .map(host -> CopyPreparation.prepare(host, request.epoch(), request.purgedEnd()))
+            .orElse(false);
+    return Optional.of(new PeerRequest.PrepareCopy.Response(ready));
   }
 
   private <R, Q extends PeerRequest<R>> void register(

@@ -15,21 +15,19 @@ record ReplicaWork(
     ArrayDeque<ReplicaEvent> events,
     ReplicaEffects effects,
     PendingClientRequests clients,
-    PartitionAppends appends,
     PendingMarkers markers,
     StuckLeader stuckLeader) {
-  static ReplicaWork of(ReplicaHost host, LoopReplicas loopReplicas, ReplicaEffects effects) {
+  static ReplicaWork of(ReplicaHost host, ReplicaServices services, ReplicaEffects effects) {
     return new ReplicaWork(
         new ArrayDeque<>(2),
         effects,
         new PendingClientRequests(
             host.partition(),
-            loopReplicas.waitingBytes(),
-            loopReplicas.metrics().commits(),
-            loopReplicas.context().clock()),
-        new PartitionAppends(host, loopReplicas),
+            services.waitingBytes(),
+            services.metrics().commits(),
+            services.context().clock()),
         new PendingMarkers(),
-        new StuckLeader(host, loopReplicas));
+        new StuckLeader(host.replica(), host.partition(), host.log(), services));
   }
 
   /** Whether new parts would do the same as these. */

@@ -194,7 +194,7 @@ final class Scrubber {
   private void read(ReplicaHost host, SegmentScrub from) {
     working = true;
     int before = from.readBytes();
-    var reading = new ScrubTask(from, bytesPerSecond * LoopReplicas.TICK_MS / 1_000);
+    var reading = new ScrubTask(from, bytesPerSecond * ReplicaServices.TICK_MS / 1_000);
     context
         .backgroundTasks()
         .submit(

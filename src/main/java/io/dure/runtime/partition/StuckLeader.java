@@ -1,6 +1,8 @@
 package io.dure.runtime.partition;
 
+import io.dure.log.PartitionLog;
 import io.dure.metadata.ClusterImage;
+import io.dure.replication.Replica;
 import io.dure.replication.Role;
 import io.dure.runtime.peer.PeerMessage;
 
@@ -23,8 +25,10 @@ final class StuckLeader {
    */
   private static final long PAUSE_MS = 2_500;
 
-  private final ReplicaHost host;
-  private final LoopReplicas loopReplicas;
+  private final Replica replica;
+  private final PartitionState partition;
+  private final PartitionLog log;
+  private final ReplicaServices services;
   private int epoch = -1;
   private long acknowledged;
 
@@ -35,26 +39,29 @@ final class StuckLeader {
   private long reportAtMs;
   private long patientUntilMs;
 
-  StuckLeader(ReplicaHost host, LoopReplicas loopReplicas) {
-    this.host = host;
-    this.loopReplicas = loopReplicas;
+  StuckLeader(
+      Replica replica, PartitionState partition, PartitionLog log, ReplicaServices services) {
+    this.replica = replica;
+    this.partition = partition;
+    this.log = log;
+    this.services = services;
   }
 
   void onTick(long nowMs) {
-    if (!(host.replica().role() instanceof Role.Leading(var leadership))) {
+    if (!(replica.role() instanceof Role.Leading(var leadership))) {
       return;
     }
     long acknowledgedNow = leadership.acknowledged();
     boolean commits =
-        host.partition().enoughReachable() && (acknowledgedNow != acknowledged || !awaitsCommit());
-    if (commits || committed || host.partition().ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
+        partition.enoughReachable() && (acknowledgedNow != acknowledged || !awaitsCommit());
+    if (commits || committed || partition.ledEpoch() != epoch || nowMs - tickMs > PAUSE_MS) {
       reportAtMs = nowMs + AFTER_MS;
       patientUntilMs = reportAtMs + BUSY_FOLLOWERS_MS;
     } else if (nowMs >= reportAtMs && enoughLive() && !waitsForBusyFollowers(nowMs)) {
       reportAtMs = nowMs + REPEAT_MS;
-      loopReplicas.toController(new PeerMessage.CannotLead(host.id(), epoch));
+      services.toController(new PeerMessage.CannotLead(partition.image().id(), epoch));
     }
-    epoch = host.partition().ledEpoch();
+    epoch = partition.ledEpoch();
     acknowledged = acknowledgedNow;
     committed = commits;
     tickMs = nowMs;
@@ -62,14 +69,12 @@ final class StuckLeader {
 
   /** Whether this replica leads, and could not commit at the last tick. */
   boolean isCounting() {
-    return host.replica().leads() && !committed;
+    return replica.leads() && !committed;
   }
 
   /** Grows with each acknowledgement of a follower; 0 unless this replica leads. */
   long acknowledged() {
-    return host.replica().role() instanceof Role.Leading(var leadership)
-        ? leadership.acknowledged()
-        : 0;
+    return replica.role() instanceof Role.Leading(var leadership) ? leadership.acknowledged() : 0;
   }
 
   /**
@@ -78,10 +83,10 @@ final class StuckLeader {
    */
   private boolean waitsForBusyFollowers(long nowMs) {
     long working =
-        host.partition().image().replicas().stream()
-            .filter(node -> loopReplicas.hasProgressed(node, nowMs - AFTER_MS))
+        partition.image().replicas().stream()
+            .filter(node -> services.hasProgressed(node, nowMs - AFTER_MS))
             .count();
-    return nowMs < patientUntilMs && working + 1 >= host.partition().commitQuorum();
+    return nowMs < patientUntilMs && working + 1 >= partition.commitQuorum();
   }
 
   /**
@@ -89,15 +94,15 @@ final class StuckLeader {
    * write. After it, records of the epoch are in the log, also while no producer waits for them.
    */
   private boolean awaitsCommit() {
-    return host.partition().isOpened()
-        ? host.partition().highWatermark() < host.history().end()
-        : host.history().lastEpoch() == host.partition().ledEpoch();
+    return partition.isOpened()
+        ? partition.highWatermark() < log.history().end()
+        : log.history().lastEpoch() == partition.ledEpoch();
   }
 
   /** Whether enough replicas are alive. Otherwise no other leader could commit either. */
   private boolean enoughLive() {
-    ClusterImage image = loopReplicas.metadata().image();
-    return host.partition().image().replicas().stream().filter(image::isLive).count()
-        >= host.partition().image().commitQuorum();
+    ClusterImage image = services.metadata().image();
+    return partition.image().replicas().stream().filter(image::isLive).count()
+        >= partition.image().commitQuorum();
   }
 }

@@ -33,13 +33,13 @@ final class TransactionalAppends {
   private static final int COORDINATOR_SEQUENCE = 0;
 
   private final ReplicaHost host;
-  private final LoopReplicas loopReplicas;
+  private final ReplicaServices services;
   private final PartitionAppends appends;
 
-  TransactionalAppends(ReplicaHost host, LoopReplicas loopReplicas, PartitionAppends appends) {
+  TransactionalAppends(ReplicaHost host, ProducerAdmission admission) {
     this.host = host;
-    this.loopReplicas = loopReplicas;
-    this.appends = appends;
+    this.services = host.services();
+    this.appends = new PartitionAppends(host, admission);
   }
 
   /**
@@ -88,12 +88,10 @@ final class TransactionalAppends {
       Executor caller,
       Consumer<AppendOutcome> done) {
     if (host.isStepping()) {
-      loopReplicas
-          .loop()
-          .execute(() -> appendMarker(marker, leaderEpoch, deadlineMs, caller, done));
+      services.loop().execute(() -> appendMarker(marker, leaderEpoch, deadlineMs, caller, done));
       return;
     }
-    ByteBuffer batch = ControlBatch.of(marker, loopReplicas.context().clock().plausibleWallMs());
+    ByteBuffer batch = ControlBatch.of(marker, services.context().clock().plausibleWallMs());
     Optional<AppendOutcome.Refused> refusal = appends.refusal(batch.remaining(), leaderEpoch);
     if (refusal.isPresent()) {
       Loop.reply(caller, done, refusal.get());
@@ -119,7 +117,7 @@ final class TransactionalAppends {
       List<KeyValue> records,
       Consumer<AppendOutcome> done) {
     if (host.isStepping()) {
-      loopReplicas
+      services
           .loop()
           .execute(() -> appendRecords(epoch, producerId, producerEpoch, guard, records, done));
       return;

@@ -249,15 +249,18 @@ class CompactedReplicasTest {
     CompactedCluster cluster = withUndecidedRecords("t");
     abortAndDelete(cluster);
     LoopReplicas responder = cluster.nodes.node(TWO).shards().getFirst();
+    ReplicaHost host = responder.host(cluster.partition).orElseThrow();
     long purgedEnd = cluster.log(TWO).purgeGuard().purgedEnd();
 
     assertThat(
-            RepairRequests.respondCompacted(
-                new CompactedRepair(cluster.partition, 4, 5, 0, 0), responder))
+            RepairRequests.respond(
+                new CompactedRepair(cluster.partition, 4, 5, 0, 0), host, responder.compactor()))
         .isEmpty();
     assertThat(
-            RepairRequests.respondCompacted(
-                new CompactedRepair(cluster.partition, 4, 5, purgedEnd, 0), responder))
+            RepairRequests.respond(
+                new CompactedRepair(cluster.partition, 4, 5, purgedEnd, 0),
+                host,
+                responder.compactor()))
         .isPresent();
   }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.log.format.TxnMarker;
-import io.dure.runtime.partition.FenceHandler.FenceRequest;
 import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.partition.ReplicaHost.FenceRequest;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
@@ -58,7 +58,10 @@ class ReplicaWorkTest {
     var marker = new TxnMarker(5, (short) 0, 0, true, (short) 1);
     long nowMs = cluster.scheduler().nowMs();
     List<AppendOutcome> answers = new ArrayList<>();
-    host.transactions().appendMarker(marker, -1, nowMs + 100, Runnable::run, answers::add);
+    new TransactionalAppends(
+            host,
+            cluster.node(client.awaitLeader(partition)).shards().getFirst().producerAdmission())
+        .appendMarker(marker, -1, nowMs + 100, Runnable::run, answers::add);
 
     host.onTick(nowMs + IDLE_MS);
 
