@@ -55,6 +55,8 @@ class ArchitectureTest {
    */
   private static final Map<String, List<String>> LAYERS =
       Map.of(
+          "runtime.partition",
+          List.of("api", "replica", "append", "read", "repair"),
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
           "runtime",

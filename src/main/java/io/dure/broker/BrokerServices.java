@@ -16,7 +16,7 @@ import io.dure.group.GroupSettings;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.Authorizer;
 import io.dure.txn.TxnSettings;
 import java.util.List;

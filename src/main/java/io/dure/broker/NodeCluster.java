@@ -12,7 +12,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.Node;
-import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import java.util.Map;
 import java.util.Optional;

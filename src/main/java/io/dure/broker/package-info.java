@@ -5,7 +5,7 @@
  * <p>Start reading at {@link io.dure.broker.Dispatcher}, the table from API to {@link
  * io.dure.broker.request.Handler}. A handler reads the cluster's metadata through {@link
  * io.dure.broker.request.Cluster} and accesses the logs through {@link
- * io.dure.runtime.partition.Partitions}.
+ * io.dure.runtime.partition.api.Partitions}.
  */
 @NullMarked
 package io.dure.broker;

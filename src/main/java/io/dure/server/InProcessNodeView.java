@@ -23,7 +23,7 @@ import io.dure.net.tls.Tls;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.metadata.MetadataStatus;
-import io.dure.runtime.partition.PartitionMetrics;
+import io.dure.runtime.partition.api.PartitionMetrics;
 import io.dure.security.Acl;
 import io.dure.security.Decision;
 import java.io.File;
@@ -267,7 +267,7 @@ final class InProcessNodeView implements NodeView {
     return node
         .get()
         .flatMap(here ->
-            LoopQuery.<List<io.dure.runtime.partition.Partitions.Copy>>ask(
+            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Copy>>ask(
                 done -> here.partitions().copies(Runnable::run, done)))
         .orElse(List.of())
         .stream()
@@ -364,11 +364,11 @@ final class InProcessNodeView implements NodeView {
     return node
         .get()
         .flatMap(here ->
-            LoopQuery.<List<io.dure.runtime.partition.Partitions.Failure>>ask(
+            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Failure>>ask(
                 done -> here.partitions().failures(Runnable::run, done)))
         .orElse(List.of())
         .stream()
-        .map(io.dure.runtime.partition.Partitions.Failure::folder)
+        .map(io.dure.runtime.partition.api.Partitions.Failure::folder)
         .sorted()
         .toList();
   }

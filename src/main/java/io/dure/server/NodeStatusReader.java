@@ -5,7 +5,7 @@ import io.dure.broker.ApiHandlers;
 import io.dure.net.tls.Tls;
 import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import java.io.File;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.dure.console.LocalRecordReader.Stretch;
 import io.dure.console.LocalRecordReader.Visible;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
-import io.dure.runtime.partition.Partitions.ReadOutcome.Found;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome.Found;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 

@@ -2,10 +2,10 @@ package io.dure.broker;
 
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.producer.VerificationGuard;
-import io.dure.runtime.partition.Partitions.AppendOutcome;
-import io.dure.runtime.partition.Partitions.KeyValue;
-import io.dure.runtime.partition.Partitions.LedPartition;
-import io.dure.runtime.partition.Partitions.Preparation;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.KeyValue;
+import io.dure.runtime.partition.api.Partitions.LedPartition;
+import io.dure.runtime.partition.api.Partitions.Preparation;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

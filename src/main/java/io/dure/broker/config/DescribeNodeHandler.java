@@ -12,7 +12,7 @@ import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.dure.broker.coordinator;
 
-import io.dure.runtime.partition.Partitions.KeyValue;
+import io.dure.runtime.partition.api.Partitions.KeyValue;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -8,7 +8,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.ShareReporter;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.wire.WireError;
 import java.util.Map;
 import java.util.Optional;

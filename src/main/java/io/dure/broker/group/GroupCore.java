@@ -19,7 +19,7 @@ import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.runtime.partition.Partitions.KeyValue;
+import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.dure.log.format.TxnMarker;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.ShareReporter;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;

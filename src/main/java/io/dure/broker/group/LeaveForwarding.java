@@ -8,7 +8,7 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
-import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.util.Optional;

@@ -18,7 +18,7 @@ import io.dure.group.ProducerRef;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
-import io.dure.runtime.partition.Partitions.Preparation;
+import io.dure.runtime.partition.api.Partitions.Preparation;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;

@@ -12,7 +12,7 @@ import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.txn.NamedPartition;

@@ -8,7 +8,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.PeerRequest.Kafka;
-import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.runtime.peer.BrokerRequests;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;

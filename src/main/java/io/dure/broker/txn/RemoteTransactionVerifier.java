@@ -7,7 +7,7 @@ import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
 import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Loop;
-import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.txn.NamedPartition;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;

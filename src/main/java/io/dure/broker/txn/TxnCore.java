@@ -7,7 +7,7 @@ import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.broker.request.Cluster;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.ClusterImage;
-import io.dure.runtime.partition.Partitions.KeyValue;
+import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnDecision;

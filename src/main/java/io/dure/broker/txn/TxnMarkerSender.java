@@ -4,7 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.ForwardedRequestCodec;
-import io.dure.runtime.partition.Partitions.Leadership;
+import io.dure.runtime.partition.api.Partitions.Leadership;
 import io.dure.txn.MarkerRequest;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.TxnCommand;

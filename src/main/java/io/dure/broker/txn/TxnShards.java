@@ -10,7 +10,7 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.ShareReporter;
-import io.dure.runtime.partition.Partitions;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnSettings;

@@ -5,6 +5,7 @@ import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.host.MetadataView;
+import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

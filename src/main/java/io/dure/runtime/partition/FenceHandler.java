@@ -2,7 +2,8 @@ package io.dure.runtime.partition;
 
 import io.dure.base.NodeId;
 import io.dure.runtime.host.LoopContext;
-import io.dure.runtime.partition.ReplicaHost.FenceRequest;
+import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaHost.FenceRequest;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

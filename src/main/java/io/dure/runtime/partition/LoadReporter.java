@@ -1,5 +1,8 @@
 package io.dure.runtime.partition;
 
+import io.dure.runtime.partition.replica.PartitionLoad;
+import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.partition.replica.ReplicaServices;
 import io.dure.runtime.peer.PeerMessage;
 import java.util.ArrayList;
 import java.util.Collection;

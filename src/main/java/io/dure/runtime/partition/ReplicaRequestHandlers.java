@@ -2,6 +2,9 @@ package io.dure.runtime.partition;
 
 import io.dure.base.PartitionId;
 import io.dure.rpc.PeerRequest;
+import io.dure.runtime.partition.read.EpochChecks;
+import io.dure.runtime.partition.repair.CopyPreparation;
+import io.dure.runtime.partition.repair.RepairRequests;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.storage.ReplicaStates;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.dure.runtime.partition;
 
+import io.dure.runtime.partition.replica.ReplicaHost;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,9 +2,9 @@
  * Partitions on this node: the host of each replica, appends and reads, compaction, scrubbing and
  * repair.
  *
- * <p>Start reading at {@link io.dure.runtime.partition.Partitions}, which request handlers call;
- * {@link io.dure.runtime.partition.PartitionAppends} is the write path, and {@link
- * io.dure.runtime.partition.ReplicaHost} one replica.
+ * <p>Start reading at {@link io.dure.runtime.partition.api.Partitions}, which request handlers
+ * call; {@link io.dure.runtime.partition.append.PartitionAppends} is the write path, and {@link
+ * io.dure.runtime.partition.replica.ReplicaHost} one replica.
  */
 @NullMarked
 package io.dure.runtime.partition;

@@ -14,7 +14,7 @@ import io.dure.group.OffsetReader;
 import io.dure.group.ProducerRef;
 import io.dure.group.StoredOffset;
 import io.dure.log.format.TxnMarker;
-import io.dure.runtime.partition.Partitions.Preparation;
+import io.dure.runtime.partition.api.Partitions.Preparation;
 import io.dure.sim.SimNode;
 import java.util.ArrayList;
 import java.util.List;

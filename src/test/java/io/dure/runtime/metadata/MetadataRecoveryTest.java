@@ -9,7 +9,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.metadata.PartitionImage;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
-import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;

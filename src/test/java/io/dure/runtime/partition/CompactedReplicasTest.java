@@ -10,6 +10,8 @@ import io.dure.base.NodeId;
 import io.dure.log.segment.LogSlice;
 import io.dure.replication.ReplicaMessage;
 import io.dure.rpc.PeerRequest.CompactedRepair;
+import io.dure.runtime.partition.repair.RepairRequests;
+import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.sim.DiskCopy;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.dure.base.TopicId;
 import io.dure.controller.Command;
 import io.dure.controller.CommandResult;
 import io.dure.log.format.BatchBuilder;
-import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;

@@ -6,6 +6,7 @@ import io.dure.log.PartitionLog;
 import io.dure.quorum.Quorum;
 import io.dure.runtime.Node;
 import io.dure.runtime.metadata.MetadataHost;
+import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.runtime.storage.PartitionFolders;
 import java.util.List;
 import java.util.Optional;

@@ -8,6 +8,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.LogState;
 import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.partition.replica.ReplicaHost;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import java.lang.reflect.Field;

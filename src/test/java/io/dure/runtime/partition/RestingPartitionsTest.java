@@ -6,7 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.log.settings.LogSettings;
-import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import org.junit.jupiter.api.Test;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.runtime.partition.Partitions.DeleteOutcome;
-import io.dure.runtime.partition.Partitions.Isolation;
-import io.dure.runtime.partition.Partitions.Locate;
-import io.dure.runtime.partition.Partitions.LocateOutcome;
-import io.dure.runtime.partition.Partitions.ReadOutcome;
-import io.dure.runtime.partition.Partitions.ReadRequest;
+import io.dure.runtime.partition.api.Partitions.DeleteOutcome;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;

@@ -2,12 +2,12 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.runtime.partition.Partitions;
-import io.dure.runtime.partition.Partitions.Isolation;
-import io.dure.runtime.partition.Partitions.Locate;
-import io.dure.runtime.partition.Partitions.LocateOutcome;
-import io.dure.runtime.partition.Partitions.ReadOutcome;
-import io.dure.runtime.partition.Partitions.ReadRequest;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.wire.WireError;

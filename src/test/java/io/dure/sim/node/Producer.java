@@ -2,7 +2,7 @@ package io.dure.sim.node;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.runtime.partition.Partitions.AppendOutcome;
+import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -1,0 +1,93 @@
+package io.dure.runtime.partition.append;
+
+import io.dure.base.PartitionId;
+import io.dure.log.format.BatchFormat;
+import io.dure.log.producer.ProducerTable;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.IntSupplier;
+
+/**
+ * Decides whether a leader accepts the first batch of a producer that its partition does not know.
+ * Accessed only from one event loop.
+ *
+ * <p>An unknown producer may begin with any sequence number, and may have several batches in
+ * flight. A later one must not overtake one that was rejected: here for lack of memory, or by any
+ * broker before this one became the leader (KAFKA-15591). So after either event, a batch that does
+ * not have sequence 0 is accepted only as a retry, and only if no lower sequence was seen.
+ */
+public final class ProducerAdmission {
+  private static final String NO_MEMORY =
+      "the broker's memory for producer state is nearly exhausted, so new producers are delayed;"
+          + " reuse producers, or give the broker a larger heap";
+
+  private static final String EARLIER_BATCH_FIRST =
+      "an earlier batch of this producer may have been rejected; retry the batches in order";
+
+  private static final int MAX_WAITING = 4_096;
+
+  /** A client sends the batches that it has in flight within this time. */
+  private static final long IN_FLIGHT_MS = 30_000;
+
+  private record Key(PartitionId partition, long producerId, short epoch) {}
+
+  private record Lowest(int sequence, long seenMs) {}
+
+  private final ProducerMemory memory;
+  private final IntSupplier replicas;
+  private final SequencedMap<Key, Lowest> waiting = new LinkedHashMap<>();
+  private long orderedUntilMs = Long.MIN_VALUE;
+
+  /**
+   * Creates the admission of one event loop.
+   *
+   * @param replicas the number of replicas on the loop
+   */
+  public ProducerAdmission(ProducerMemory memory, IntSupplier replicas) {
+    this.memory = memory;
+    this.replicas = replicas;
+  }
+
+  /** A replica of this loop has become the leader of its partition. */
+  public void onLeaderChange() {
+    orderedUntilMs = memory.nowMs() + IN_FLIGHT_MS;
+  }
+
+  /**
+   * Returns why batches that the table has accepted must be retried; empty if they are admitted.
+   */
+  Optional<String> rejection(
+      PartitionId partition, String topic, ProducerTable table, ByteBuffer batches) {
+    int at = batches.position();
+    long id = BatchFormat.producerId(batches, at);
+    if (id == BatchFormat.NO_PRODUCER || table.contains(id)) {
+      return Optional.empty();
+    }
+    var key = new Key(partition, id, BatchFormat.producerEpoch(batches, at));
+    int sequence = BatchFormat.baseSequence(batches, at);
+    long nowMs = memory.nowMs();
+    Lowest lowest = waiting.get(key);
+    boolean known = lowest != null && nowMs < lowest.seenMs() + IN_FLIGHT_MS;
+    int lowestSequence = lowest != null && known ? lowest.sequence() : Integer.MAX_VALUE;
+    boolean inOrder =
+        sequence == 0 || (known ? sequence == lowestSequence : nowMs >= orderedUntilMs);
+    if (inOrder && (!memory.isScarce() || memory.admit(table.entries(), replicas.getAsInt()))) {
+      waiting.remove(key);
+      return Optional.empty();
+    }
+    if (inOrder) {
+      orderedUntilMs = nowMs + IN_FLIGHT_MS;
+      memory.countRejection(topic + "-" + partition.index());
+    }
+    // Sequence 0 needs no entry of its own, so a flood of new producers displaces none.
+    if (sequence <= lowestSequence && (known || sequence != 0)) {
+      waiting.putLast(key, new Lowest(sequence, nowMs));
+      if (waiting.size() > MAX_WAITING) {
+        waiting.pollFirstEntry();
+      }
+    }
+    return Optional.of(inOrder ? NO_MEMORY : EARLIER_BATCH_FIRST);
+  }
+}

@@ -1,0 +1,204 @@
+package io.dure.runtime.partition.append;
+
+import io.dure.base.Clock;
+import io.dure.base.MemoryShare;
+import io.dure.log.producer.EvictableProducers;
+import io.dure.log.producer.ProducerTracker;
+import io.dure.runtime.loop.MemoryAccounts;
+import io.dure.runtime.loop.ShareReporter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the producer state of all replicas of the broker within its share of the heap. Each event
+ * loop has one for its own replicas, and reads the use of the whole broker.
+ *
+ * <pre>
+ *   up to 12/16 of the share   nothing is evicted or rejected
+ *   above 12/16                producers that are idle for RETRY_WINDOW_MS are evicted, and new
+ *                              ones are admitted at a rate that falls to zero at 15/16
+ *   above 16/16                producers are evicted down to 14/16, however recent they are
+ * </pre>
+ *
+ * <p>Only state that the broker cannot reject reaches the last stage: that of followers, of logs
+ * that are being opened, and of transaction markers.
+ */
+public final class ProducerMemory implements ProducerTracker {
+  /** The default {@code delivery.timeout.ms}: a client sends no retry of an older batch. */
+  static final long RETRY_WINDOW_MS = 120_000;
+
+  /** A producer with five batches in one partition. */
+  public static final int ENTRY_BYTES = 340;
+
+  private static final long IDLE_CHECK_MS = 1_000;
+
+  /** Admissions are saved up for so long. */
+  private static final long BURST_MS = 5_000;
+
+  private static final String ADVICE =
+      "Idle producers are evicted, and new ones are delayed with NOT_ENOUGH_REPLICAS. Reuse"
+          + " producers instead of creating one for each record, or give the broker a larger heap.";
+
+  private record Candidate(EvictableProducers table, long rank) {}
+
+  private final ShareReporter share;
+  private final Clock clock;
+  private final int loops;
+  private final Supplier<Stream<EvictableProducers>> tables;
+  private long ownBytes;
+  private double admissions;
+  private long tickedMs;
+  private long nextIdleCheckMs;
+  private long nextForcedMs;
+
+  /**
+   * Creates the bound of one event loop.
+   *
+   * @param loops the number of event loops that have replicas
+   * @param tables the producer state of this loop's open replicas
+   */
+  public ProducerMemory(
+      MemoryAccounts accounts,
+      Clock clock,
+      int loops,
+      Supplier<Stream<EvictableProducers>> tables) {
+    this.share = new ShareReporter(accounts, MemoryShare.PRODUCERS, clock, ADVICE);
+    this.clock = clock;
+    this.loops = loops;
+    this.tables = tables;
+    this.tickedMs = clock.nowMs();
+    this.nextIdleCheckMs = tickedMs;
+    this.nextForcedMs = tickedMs;
+  }
+
+  @Override
+  public long nowMs() {
+    return clock.nowMs();
+  }
+
+  @Override
+  public void onEntries(int added) {
+    ownBytes += (long) added * ENTRY_BYTES;
+    share.add((long) added * ENTRY_BYTES);
+  }
+
+  private long sixteenths(int count) {
+    return share.limitBytes() / 16 * count;
+  }
+
+  /** Returns whether new producers have to be admitted by {@link #admit}. */
+  boolean isScarce() {
+    return share.usedBytes() >= sixteenths(12);
+  }
+
+  /**
+   * Returns whether a partition may get a new producer while memory is scarce. Partitions with few
+   * producers do not compete with those that are flooded.
+   *
+   * @param entries the number of producers that the partition has
+   * @param replicas the number of replicas on this event loop
+   */
+  boolean admit(int entries, int replicas) {
+    if (share.usedBytes() >= sixteenths(15)) {
+      return false;
+    }
+    if ((long) entries * ENTRY_BYTES * replicas * loops < sixteenths(1)) {
+      return true;
+    }
+    if (admissions < 1) {
+      return false;
+    }
+    admissions--;
+    return true;
+  }
+
+  void countRejection(String partition) {
+    share.countRejections(1, partition);
+  }
+
+  /** Counts the producers of a log that was just opened. */
+  public void onOpened(EvictableProducers table) {
+    table.track(this);
+    if (table.entries() > 0) {
+      enforceLimit();
+    }
+  }
+
+  public void onTick(long nowMs) {
+    long room = Math.clamp(sixteenths(15) - share.usedBytes(), 0, sixteenths(3));
+    double perMs = (double) room / ENTRY_BYTES / RETRY_WINDOW_MS / loops;
+    admissions = Math.min(admissions + perMs * (nowMs - tickedMs), Math.max(perMs * BURST_MS, 1));
+    tickedMs = nowMs;
+    if (nowMs >= nextIdleCheckMs && share.usedBytes() > sixteenths(12)) {
+      nextIdleCheckMs = nowMs + IDLE_CHECK_MS;
+      long beforeMs = nowMs - RETRY_WINDOW_MS;
+      evict(
+          tables.get().filter(table -> table.idleSinceMs() < beforeMs),
+          EvictableProducers::idleSinceMs,
+          table -> table.evict(portionOf(table), beforeMs, Long.MAX_VALUE),
+          sixteenths(12),
+          0);
+    }
+    if (nowMs >= nextForcedMs) {
+      enforceLimit();
+    }
+  }
+
+  /**
+   * Evicts from the largest tables if the share is exceeded. The time of a producer that was loaded
+   * from a snapshot is unknown, so producers whose batches have old timestamps go first.
+   */
+  private void enforceLimit() {
+    long target = sixteenths(14);
+    if (share.usedBytes() <= share.limitBytes() || ownBytes <= target / loops) {
+      return;
+    }
+    for (long timestampMs : List.of(clock.plausibleWallMs() - RETRY_WINDOW_MS, Long.MAX_VALUE)) {
+      if (timestampMs == Long.MAX_VALUE
+          && share.usedBytes() > target
+          && ownBytes > target / loops) {
+        share.warn("producers that wrote recently, whose retries may now be duplicated");
+      }
+      evict(
+          tables.get().filter(table -> table.entries() > 0),
+          table -> -table.entries(),
+          table -> table.evict(portionOf(table), Long.MAX_VALUE, timestampMs),
+          target,
+          target / loops);
+    }
+    if (share.usedBytes() > share.limitBytes() && ownBytes > target / loops) {
+      nextForcedMs = clock.nowMs() + IDLE_CHECK_MS; // only open transactions are left
+    }
+  }
+
+  private static int portionOf(EvictableProducers table) {
+    return Math.max(table.entries() / 8, 1);
+  }
+
+  /**
+   * Evicts in portions, each from the table with the lowest rank, until the broker is down to
+   * {@code targetBytes} or this loop to {@code ownTargetBytes}.
+   */
+  private void evict(
+      Stream<EvictableProducers> from,
+      ToLongFunction<EvictableProducers> rank,
+      ToIntFunction<EvictableProducers> evictPortion,
+      long targetBytes,
+      long ownTargetBytes) {
+    var queue = new PriorityQueue<>(Comparator.comparingLong(Candidate::rank));
+    from.forEach(table -> queue.add(new Candidate(table, rank.applyAsLong(table))));
+    while (share.usedBytes() > targetBytes && ownBytes > ownTargetBytes && !queue.isEmpty()) {
+      EvictableProducers table = queue.remove().table();
+      int evicted = evictPortion.applyAsInt(table);
+      if (evicted > 0) {
+        share.countEvictions(evicted);
+        queue.add(new Candidate(table, rank.applyAsLong(table)));
+      }
+    }
+  }
+}

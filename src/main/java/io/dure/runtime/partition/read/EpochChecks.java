@@ -1,0 +1,170 @@
+package io.dure.runtime.partition.read;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.replication.Appointment;
+import io.dure.replication.ReplicaState;
+import io.dure.replication.Role;
+import io.dure.rpc.PeerRequest.AdoptedEpochs;
+import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.partition.replica.ReplicaHost;
+import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.storage.ReplicaStates;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Checks whether the epoch that this node leads is still the newest. Accessed only from the
+ * partitions' event loop, but for {@link #respond}.
+ *
+ * <p>Any leader, current or not, may serve committed records, but only the current one knows where
+ * the log ends. Another leader may have replaced this one while it was paused or cut off. So this
+ * node asks the replicas which epoch they have adopted, as in Raft's read index. An election needs
+ * an answer of at least one replica of every commit quorum. If a commit quorum has adopted no newer
+ * epoch after a read began, no other leader can have served that reader more before.
+ *
+ * <p>All checks of one turn of the loop go to each node in one request.
+ */
+public final class EpochChecks {
+  /** After so long without enough answers the client has to retry. */
+  private static final long TIMEOUT_MS = 2_000;
+
+  /** Bound of the partitions in requests under way. Beyond it clients have to retry. */
+  private static final int MAX_UNDER_WAY = 100_000;
+
+  /** The check of one partition in one turn of the loop. */
+  private static final class Check {
+    private final Appointment appointment;
+    private final Set<NodeId> agreed = new HashSet<>();
+    private final List<Consumer<Boolean>> waiting = new ArrayList<>(1);
+    private int unanswered;
+
+    Check(Appointment appointment) {
+      this.appointment = appointment;
+    }
+
+    boolean isConfirmed() {
+      return appointment.replicas().stream().filter(agreed::contains).count()
+          >= appointment.commitQuorum();
+    }
+
+    void complete(boolean confirmed) {
+      List<Consumer<Boolean>> told = List.copyOf(waiting);
+      waiting.clear();
+      told.forEach(each -> each.accept(confirmed));
+    }
+  }
+
+  private final LoopContext context;
+  private final BrokerRequests brokerRequests;
+  private Map<PartitionId, Check> next = new LinkedHashMap<>();
+  private int underWay;
+
+  public EpochChecks(LoopContext context, BrokerRequests brokerRequests) {
+    this.context = context;
+    this.brokerRequests = brokerRequests;
+  }
+
+  /**
+   * Tells {@code done} whether no other node led the partition in a later epoch when this method
+   * was called; false also if too few replicas answer.
+   */
+  public void check(ReplicaHost host, Consumer<Boolean> done) {
+    if (!(host.replica().role() instanceof Role.Leading(var leadership))) {
+      done.accept(false);
+      return;
+    }
+    Appointment appointment = leadership.appointment();
+    if (appointment.commitQuorum() <= 1
+        && appointment.replicas().contains(context.settings().self())) {
+      done.accept(true);
+      return;
+    }
+    if (underWay + next.size() >= MAX_UNDER_WAY) {
+      done.accept(false);
+      return;
+    }
+    if (next.isEmpty()) {
+      context.loop().atTurnEnd(this::requestAll);
+    }
+    Check check = next.get(host.id());
+    if (check == null || check.appointment.epoch() != appointment.epoch()) {
+      if (check != null) {
+        check.complete(false);
+      }
+      check = new Check(appointment);
+      next.put(host.id(), check);
+    }
+    check.waiting.add(done);
+  }
+
+  private void requestAll() {
+    Map<PartitionId, Check> asked = next;
+    next = new LinkedHashMap<>();
+    Map<NodeId, List<PartitionId>> questions = new TreeMap<>();
+    asked.forEach((partition, check) -> {
+      for (NodeId replica : check.appointment.replicas()) {
+        if (replica.equals(context.settings().self())) {
+          check.agreed.add(replica);
+        } else {
+          check.unanswered++;
+          questions.computeIfAbsent(replica, _ -> new ArrayList<>()).add(partition);
+        }
+      }
+    });
+    underWay += asked.size();
+    long deadlineMs = context.clock().nowMs() + TIMEOUT_MS;
+    questions.forEach((node, partitions) -> {
+      List<Check> checks = partitions.stream().map(asked::get).toList();
+      brokerRequests.request(
+          node,
+          new AdoptedEpochs(partitions),
+          deadlineMs,
+          context.loop(),
+          response -> onResponse(node, checks, response.map(it -> it.epochs()).orElse(List.of())));
+    });
+  }
+
+  private void onResponse(NodeId node, List<Check> checks, List<Optional<Integer>> epochs) {
+    for (int i = 0; i < checks.size(); i++) {
+      Check check = checks.get(i);
+      if (i < epochs.size()
+          && epochs.get(i).filter(epoch -> epoch <= check.appointment.epoch()).isPresent()) {
+        check.agreed.add(node);
+        if (check.isConfirmed()) {
+          check.complete(true);
+        }
+      }
+      onAnswered(check);
+    }
+  }
+
+  private void onAnswered(Check check) {
+    check.unanswered--;
+    if (check.unanswered == 0) {
+      underWay--;
+      check.complete(false); // the callers that still wait
+    }
+  }
+
+  /**
+   * Callable from any thread, because {@code states} has a new epoch before the replica reports it.
+   */
+  public static AdoptedEpochs.Response respond(AdoptedEpochs request, ReplicaStates states) {
+    return new AdoptedEpochs.Response(
+        request.partitions().stream().map(states::of).map(EpochChecks::epoch).toList());
+  }
+
+  private static Optional<Integer> epoch(ReplicaState state) {
+    return state.equals(ReplicaState.INITIAL) || state.isIncomplete()
+        ? Optional.empty()
+        : Optional.of(state.epoch());
+  }
+}

@@ -1,0 +1,46 @@
+package io.dure.runtime.partition.read;
+
+import io.dure.base.NodeId;
+import io.dure.metadata.PartitionImage;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import io.dure.runtime.partition.replica.ReplicaHost;
+import java.util.Optional;
+
+/**
+ * Decides which follower may serve a consumer that it is nearer to than the leader (KIP-392).
+ * Stateless; called only on the partition's event loop.
+ */
+final class FollowerFetchPolicy {
+  private FollowerFetchPolicy() {}
+
+  static boolean isNear(ReplicaHost host, ReadRequest request) {
+    return request.near().contains(host.replica().self());
+  }
+
+  /**
+   * Whether this follower may serve the fetch: it is in sync, and holds the requested offset.
+   * Otherwise the consumer is sent back to the leader.
+   */
+  static boolean mayServe(ReplicaHost host, ReadRequest request) {
+    PartitionImage image = host.partition().image();
+    return isNear(host, request)
+        && image.inSync().contains(host.replica().self())
+        && host.partition().leaderReachable()
+        && (request.leaderEpoch() < 0 || request.leaderEpoch() == image.epoch())
+        && request.offset() >= host.log().startOffset()
+        && request.offset() <= host.log().endOffset();
+  }
+
+  /** The follower to which this leader sends the consumer; empty if the leader serves it. */
+  static Optional<NodeId> followerFor(ReplicaHost host, ReadRequest request) {
+    if (request.near().isEmpty() || isNear(host, request)) {
+      return Optional.empty();
+    }
+    PartitionImage image = host.partition().image();
+    return image.replicas().stream()
+        .filter(request.near()::contains)
+        .filter(image.inSync()::contains)
+        .filter(node -> host.replica().holds(node, request.offset()))
+        .findFirst();
+  }
+}

@@ -1,0 +1,5 @@
+/** Background work on logs: compaction, scrubbing, and the repair of damaged ranges. */
+@NullMarked
+package io.dure.runtime.partition.repair;
+
+import org.jspecify.annotations.NullMarked;

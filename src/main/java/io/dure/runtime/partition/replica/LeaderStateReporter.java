@@ -1,0 +1,119 @@
+package io.dure.runtime.partition.replica;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.metadata.PartitionImage;
+import io.dure.runtime.peer.PeerMessage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tells the controller which replicas are in sync with this leader, and that its epoch is open.
+ * Messages may be lost, so each is repeated until the committed image has the change. Accessed only
+ * from the partition's event loop.
+ */
+final class LeaderStateReporter {
+  private static final long REPEAT_MS = 250;
+
+  private final PartitionId id;
+  private final ReplicaServices services;
+  private Set<NodeId> keepingUp = Set.of();
+  private Set<NodeId> inSync = Set.of();
+  private Map<NodeId, Long> unreachableSinceMs = Map.of();
+  private long repeatMs;
+
+  LeaderStateReporter(PartitionId id, ReplicaServices services) {
+    this.id = id;
+    this.services = services;
+  }
+
+  /** Sets the replicas that keep up with this leader's log. */
+  void keepingUp(Set<NodeId> replicas) {
+    keepingUp = replicas;
+  }
+
+  void resigned() {
+    keepingUp = Set.of();
+    inSync = Set.of();
+    unreachableSinceMs = Map.of();
+  }
+
+  /** The replicas that keep up and are reachable. Deletions of records wait for them. */
+  Set<NodeId> inSync() {
+    return inSync;
+  }
+
+  /** Sends what the image does not have yet. */
+  void report(PartitionImage image, int ledEpoch, boolean opened) {
+    if (ledEpoch < 0) {
+      return;
+    }
+    Set<NodeId> now = reported(image);
+    if (!now.isEmpty() && !now.equals(image.inSync())) {
+      services.toController(new PeerMessage.InSync(id, ledEpoch, now));
+    }
+    if (opened && image.epoch() == ledEpoch && !image.earlier().isEmpty()) {
+      services.toController(new PeerMessage.Opened(id, ledEpoch));
+    }
+  }
+
+  /** Updates {@link #inSync}, and returns the set that the image should have. */
+  private Set<NodeId> reported(PartitionImage image) {
+    List<NodeId> members = image.members();
+    if (keepingUp.equals(image.inSync())) {
+      keepingUp = image.inSync(); // one set in memory instead of two
+    }
+    inSync = keepingUp;
+    Set<NodeId> reported = keepingUp;
+    for (NodeId node : keepingUp) {
+      // A former learner may be in the set until the core reports another change.
+      boolean left = !members.contains(node);
+      if (left || isAway(node)) {
+        inSync = without(inSync, node);
+        // A dead broker is shown as missing anyway. Two metadata records per partition and restart
+        // would be a waste.
+        if (left || services.metadata().image().isLive(node)) {
+          reported = without(reported, node);
+        }
+      }
+    }
+    return reported;
+  }
+
+  private static Set<NodeId> without(Set<NodeId> nodes, NodeId node) {
+    Set<NodeId> others = new HashSet<>(nodes);
+    others.remove(node);
+    return others;
+  }
+
+  /**
+   * Whether a follower has been unreachable for a while. Where nothing is written, a follower that
+   * is cut off still seems to keep up.
+   */
+  private boolean isAway(NodeId node) {
+    if (services.context().peerLiveness().reachable(node)) {
+      if (unreachableSinceMs.containsKey(node)) {
+        unreachableSinceMs.remove(node);
+      }
+      return false;
+    }
+    long nowMs = services.context().clock().nowMs();
+    if (unreachableSinceMs.isEmpty()) {
+      unreachableSinceMs = new HashMap<>(2);
+    }
+    long sinceMs = unreachableSinceMs.computeIfAbsent(node, _ -> nowMs);
+    return nowMs - sinceMs >= services.replicaSettings().inSyncSettleMs();
+  }
+
+  /** Whether the message has to be repeated now. */
+  boolean isDue(long nowMs) {
+    if (nowMs < repeatMs) {
+      return false;
+    }
+    repeatMs = nowMs + REPEAT_MS;
+    return true;
+  }
+}

@@ -1,0 +1,99 @@
+package io.dure.runtime.partition.replica;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.metadata.ClusterImage;
+import io.dure.replication.ReplicaSettings;
+import io.dure.runtime.host.LoopContext;
+import io.dure.runtime.host.MetadataView;
+import io.dure.runtime.host.ReplicationThrottle;
+import io.dure.runtime.loop.ByteBudget;
+import io.dure.runtime.loop.Loop;
+import io.dure.runtime.partition.api.PartitionMetrics;
+import io.dure.runtime.peer.BrokerRequests;
+import io.dure.runtime.peer.PeerMessage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** What the replicas of one event loop share. It knows no replica. Accessed only from that loop. */
+public final class ReplicaServices {
+  /** Period of the loop's ticks. */
+  public static final long TICK_MS = 50;
+
+  private final LoopContext context;
+  private final MetadataView metadata;
+  private final ReplicaSettings replicaSettings;
+  private final BrokerRequests brokerRequests;
+  private final Supplier<ClusterImage> appliedImage;
+  private final ByteBudget waitingBytes;
+  private final PartitionMetrics metrics = new PartitionMetrics();
+
+  /** When each node last acknowledged further records of a partition that this loop leads. */
+  private final Map<NodeId, Long> progressMs = new HashMap<>();
+
+  /**
+   * @param appliedImage the newest image that this loop has applied
+   */
+  public ReplicaServices(
+      LoopContext context,
+      MetadataView metadata,
+      ReplicaSettings replicaSettings,
+      BrokerRequests brokerRequests,
+      Supplier<ClusterImage> appliedImage) {
+    this.context = context;
+    this.metadata = metadata;
+    this.replicaSettings = replicaSettings;
+    this.brokerRequests = brokerRequests;
+    this.appliedImage = appliedImage;
+    this.waitingBytes = new ByteBudget(context.settings().waitingBytes());
+  }
+
+  public LoopContext context() {
+    return context;
+  }
+
+  public Loop loop() {
+    return context.loop();
+  }
+
+  public MetadataView metadata() {
+    return metadata;
+  }
+
+  /** Bounds the bytes of all appends that wait to be committed. */
+  public ByteBudget waitingBytes() {
+    return waitingBytes;
+  }
+
+  public PartitionMetrics metrics() {
+    return metrics;
+  }
+
+  ReplicaSettings replicaSettings() {
+    return replicaSettings;
+  }
+
+  BrokerRequests brokerRequests() {
+    return brokerRequests;
+  }
+
+  /** The limits on what a learner at {@code to} may copy from this node. */
+  List<ReplicationThrottle.Limit> copyLimits(PartitionId partition, NodeId to) {
+    return ReplicationThrottle.limits(appliedImage.get(), context.settings().self(), partition, to);
+  }
+
+  void onFollowerProgress(NodeId node) {
+    progressMs.put(node, context.clock().nowMs());
+  }
+
+  /** Whether the node has acknowledged further records of any partition since then. */
+  boolean hasProgressed(NodeId node, long sinceMs) {
+    return progressMs.getOrDefault(node, Long.MIN_VALUE) >= sinceMs;
+  }
+
+  public void toController(PeerMessage message) {
+    metadata.leader().ifPresent(leader -> context.sender().send(leader, message));
+  }
+}

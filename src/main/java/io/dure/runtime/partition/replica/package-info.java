@@ -1,0 +1,5 @@
+/** One replica on its event loop: its state, its waiting requests, and the effects of its core. */
+@NullMarked
+package io.dure.runtime.partition.replica;
+
+import org.jspecify.annotations.NullMarked;

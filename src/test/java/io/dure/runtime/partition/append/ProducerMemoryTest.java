@@ -1,0 +1,189 @@
+package io.dure.runtime.partition.append;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.Clock;
+import io.dure.base.MemoryBudget;
+import io.dure.base.MemoryShare;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.log.format.BatchFormat;
+import io.dure.log.producer.PackedProducers;
+import io.dure.log.producer.ProducerTable;
+import io.dure.log.producer.ProducerTracker;
+import io.dure.runtime.loop.MemoryAccounts;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+/** The broker-wide bound on producer state, with tables on one event loop. */
+class ProducerMemoryTest {
+  private static final int ENTRIES = 1_600;
+  private static final long WALL_MS = 1_700_000_000_000L;
+
+  private final MemoryAccounts accounts =
+      new MemoryAccounts(
+          MemoryBudget.ofHeap(1L << 30)
+              .with(MemoryShare.PRODUCERS, (long) ENTRIES * ProducerMemory.ENTRY_BYTES));
+  private final List<PackedProducers> tables = new ArrayList<>();
+  private long nowMs = 1_000;
+  private long nextOffset;
+
+  private final Clock clock =
+      new Clock() {
+        @Override
+        public long nowMs() {
+          return nowMs;
+        }
+
+        @Override
+        public long nowNs() {
+          return nowMs * 1_000_000;
+        }
+
+        @Override
+        public long wallMs() {
+          return WALL_MS;
+        }
+      };
+
+  private final ProducerMemory memory =
+      new ProducerMemory(accounts, clock, 1, () -> tables.stream().map(table -> table));
+  private final ProducerAdmission admission = new ProducerAdmission(memory, tables::size);
+
+  private static ByteBuffer batch(long id, int sequence, long timestampMs) {
+    var record = new SimpleRecord(timestampMs, new byte[1]);
+    return MemoryRecords.withIdempotentRecords(Compression.NONE, id, (short) 0, sequence, record)
+        .buffer();
+  }
+
+  private void apply(ProducerTable table, ByteBuffer batch) {
+    BatchFormat.stamp(batch, 0, nextOffset++, 0);
+    table.apply(batch, 0);
+  }
+
+  /** Opens a log whose snapshot has this many producers. */
+  private PackedProducers open(int producers, long timestampMs) {
+    var table = new ProducerTable();
+    IntStream.range(0, producers).forEach(id -> apply(table, batch(id, 0, timestampMs)));
+    var packed = new PackedProducers(table);
+    tables.add(packed);
+    memory.onOpened(packed);
+    return packed;
+  }
+
+  private boolean produce(PackedProducers to, long id, int sequence) {
+    ByteBuffer batch = batch(id, sequence, WALL_MS);
+    var partition = new PartitionId(TopicId.ZERO, tables.indexOf(to));
+    boolean admitted = admission.rejection(partition, "t", to.table(), batch).isEmpty();
+    if (admitted) {
+      apply(to.table(), batch);
+    }
+    return admitted;
+  }
+
+  private void pass(long ms) {
+    for (long end = nowMs + ms; nowMs < end; ) {
+      nowMs += 50;
+      memory.onTick(nowMs);
+    }
+  }
+
+  private long usedEntries() {
+    return accounts.used(MemoryShare.PRODUCERS) / ProducerMemory.ENTRY_BYTES;
+  }
+
+  @Test
+  void floodIsDelayedAndNoProducerIsEvictedWithinTheRetryWindow() {
+    PackedProducers flooded = open(0, WALL_MS);
+    PackedProducers quiet = open(0, WALL_MS);
+    Map<Long, Long> admittedMs = new HashMap<>();
+    long id = 0;
+
+    for (int second = 0; second < 400; second++) {
+      for (int i = 0; i < 100; i++, id++) {
+        if (produce(flooded, id, 0)) {
+          admittedMs.put(id, nowMs);
+        }
+      }
+      pass(1_000);
+      admittedMs.values().removeIf(ms -> ms + ProducerMemory.RETRY_WINDOW_MS < nowMs);
+      assertThat(admittedMs.keySet().stream().allMatch(flooded.table()::contains)).isTrue();
+      assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
+    }
+
+    assertThat(accounts.rejections(MemoryShare.PRODUCERS)).isPositive();
+    assertThat(accounts.evictions(MemoryShare.PRODUCERS)).isPositive();
+    assertThat(produce(quiet, id, 0)).isTrue();
+    assertThat(produce(flooded, id, 0)).isTrue();
+  }
+
+  @Test
+  void laterBatchDoesNotOvertakeARejectedOne() {
+    PackedProducers table = open(1_300, WALL_MS);
+
+    assertThat(produce(table, 5_000, 0)).isFalse();
+    assertThat(produce(table, 5_001, 40)).isFalse();
+    pass(3_000);
+
+    assertThat(produce(table, 5_000, 1)).isFalse();
+    assertThat(produce(table, 5_001, 41)).isFalse();
+    assertThat(produce(table, 5_000, 0)).isTrue();
+    assertThat(produce(table, 5_000, 1)).isTrue();
+    assertThat(produce(table, 5_001, 40)).isTrue();
+  }
+
+  @Test
+  void openingLogsStaysWithinTheShareAndEvictsOldTimestampsFirst() {
+    PackedProducers recent = open(900, WALL_MS);
+    for (int i = 0; i < 30; i++) {
+      open(500, WALL_MS - 3_600_000);
+      assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
+    }
+
+    assertThat(recent.entries()).isEqualTo(900);
+    assertThat(usedEntries()).isEqualTo(tables.stream().mapToInt(PackedProducers::entries).sum());
+  }
+
+  @Test
+  void followerBeyondTheShareEvictsFromTheLargestTableButNoOpenTransaction() {
+    PackedProducers small = open(50, WALL_MS);
+    PackedProducers large = open(0, WALL_MS);
+    var record = new SimpleRecord(WALL_MS, new byte[1]);
+    apply(
+        large.table(),
+        MemoryRecords.withTransactionalRecords(Compression.NONE, 9_999, (short) 0, 0, record)
+            .buffer());
+    IntStream.range(0, 5_000).forEach(id -> apply(large.table(), batch(id, 0, WALL_MS)));
+
+    pass(50);
+
+    assertThat(usedEntries()).isLessThanOrEqualTo(ENTRIES);
+    assertThat(small.entries()).isEqualTo(50);
+    assertThat(large.table().inTransaction(9_999, (short) 0)).isTrue();
+    assertThat(large.table().contains(4_999)).isTrue();
+  }
+
+  @Test
+  void packedTablesAreCountedEvictedAndReleased() {
+    PackedProducers idle = open(700, WALL_MS);
+    idle.pack();
+    pass(ProducerMemory.RETRY_WINDOW_MS);
+    PackedProducers active = open(700, WALL_MS);
+    assertThat(usedEntries()).isEqualTo(1_400);
+
+    pass(2_000);
+
+    assertThat(active.entries()).isEqualTo(700);
+    assertThat(usedEntries()).isEqualTo(700L + idle.entries()).isBetween(1_100L, 1_200L);
+    tables.forEach(table -> table.track(ProducerTracker.NONE));
+    assertThat(usedEntries()).isZero();
+  }
+}
