@@ -8,14 +8,19 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
+import io.dure.codec.Id;
 import io.dure.codec.MalformedData;
+import io.dure.codec.Schema;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /**
  * Encodes metadata records, each of which is the value of a record in the metadata log: one byte
@@ -35,6 +40,9 @@ public final class MetadataCodec {
 
   /** Version 1 of a registration has the features that the broker's program supports. */
   private static final int WITH_FEATURES = 1;
+
+  private static final String OLDER_PROGRAM =
+      "; this node runs an older version of the program than the metadata needs";
 
   private static final int CLUSTER_FORMED = 1;
   private static final int BROKER_REGISTERED = 2;
@@ -61,10 +69,27 @@ public final class MetadataCodec {
   private static final int ACL_DELETED = 51;
   private static final int SCRAM_CREDENTIAL_CHANGED = 52;
   private static final int QUOTA_CHANGED = 53;
+
+  // Version 0 of these two kinds is only read.
   private static final int JOIN_TOKEN_CHANGED = 54;
   private static final int JOIN_TOKEN_REMOVED = 55;
 
+  /** The version of every {@link MetadataRecord.Tagged} record. */
+  private static final int TAGGED = 1;
+
+  private static final Map<Integer, Class<?>> TAGGED_KINDS =
+      Arrays.stream(MetadataRecord.Tagged.class.getPermittedSubclasses())
+          .collect(Collectors.toUnmodifiableMap(MetadataCodec::kindOf, type -> type));
+
   private MetadataCodec() {}
+
+  private static int kindOf(Class<?> type) {
+    Id id = type.getAnnotation(Id.class);
+    if (id == null || id.value() <= QUOTA_CHANGED || id.value() > 255) {
+      throw new IllegalStateException(type + " needs an @Id from 54 to 255");
+    }
+    return id.value();
+  }
 
   public static byte[] encode(MetadataRecord record) {
     return switch (record) {
@@ -127,10 +152,14 @@ public final class MetadataCodec {
       case MetadataRecord.ScramCredentialChanged r ->
           SecurityFields.write(start(SCRAM_CREDENTIAL_CHANGED), r).toArray();
       case MetadataRecord.QuotaChanged r -> SecurityFields.write(start(QUOTA_CHANGED), r).toArray();
-      case MetadataRecord.JoinTokenChanged r ->
-          SecurityFields.write(start(JOIN_TOKEN_CHANGED), r.token()).toArray();
-      case MetadataRecord.JoinTokenRemoved r -> start(JOIN_TOKEN_REMOVED).text(r.id()).toArray();
+      case MetadataRecord.Tagged r -> tagged(r.getClass(), r);
     };
+  }
+
+  private static <T> byte[] tagged(Class<T> type, MetadataRecord record) {
+    FieldWriter out = start(kindOf(type), TAGGED);
+    Schema.of(type).write(type.cast(record), out);
+    return out.toArray();
   }
 
   private static FieldWriter registration(MetadataRecord.BrokerRegistered r) {
@@ -198,6 +227,8 @@ public final class MetadataCodec {
   public static MetadataRecord decode(ByteBuffer bytes) {
     try {
       return decode(new FieldReader(bytes));
+    } catch (MalformedData.UnknownType e) {
+      throw MetadataFormatException.ofLaterRelease(e.getMessage() + OLDER_PROGRAM);
     } catch (MalformedData e) {
       throw new MetadataFormatException(String.valueOf(e.getMessage()));
     }
@@ -209,7 +240,9 @@ public final class MetadataCodec {
     if (version > newestOf(kind)) {
       throw unknown(kind, version);
     }
-    MetadataRecord record = read(kind, version, in);
+    Class<?> tagged = version == TAGGED ? TAGGED_KINDS.get(kind) : null;
+    MetadataRecord record =
+        tagged == null ? read(kind, version, in) : (MetadataRecord) Schema.of(tagged).read(in);
     in.requireEnd();
     return record;
   }
@@ -218,7 +251,7 @@ public final class MetadataCodec {
     return switch (kind) {
       case LEADER_APPOINTED -> WITH_LOG_START;
       case BROKER_REGISTERED -> WITH_FEATURES;
-      default -> VERSION;
+      default -> TAGGED_KINDS.containsKey(kind) ? TAGGED : VERSION;
     };
   }
 
@@ -341,11 +374,7 @@ public final class MetadataCodec {
 
   private static MetadataFormatException unknown(int kind, int version) {
     return MetadataFormatException.ofLaterRelease(
-        "metadata record of kind "
-            + kind
-            + ", version "
-            + version
-            + " is unknown here; this node runs an older version of the program than the metadata"
-            + " needs");
+        "metadata record of kind %d, version %d is unknown here".formatted(kind, version)
+            + OLDER_PROGRAM);
   }
 }

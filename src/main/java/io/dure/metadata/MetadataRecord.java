@@ -6,6 +6,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.codec.Id;
 import io.dure.security.Acl;
 import io.dure.security.IpNetwork;
 import io.dure.security.ScramCredential;
@@ -234,9 +235,17 @@ public sealed interface MetadataRecord {
   record QuotaChanged(QuotaEntity entity, String key, Optional<Double> value)
       implements MetadataRecord {}
 
+  /**
+   * A record whose stored format follows from its declaration ({@link io.dure.codec.Schema}). Its
+   * {@link Id} is its kind, up to 255. Every new record is one of these.
+   */
+  sealed interface Tagged extends MetadataRecord {}
+
   /** The current state of a join token. */
-  record JoinTokenChanged(JoinTokenImage token) implements MetadataRecord {}
+  @Id(54)
+  record JoinTokenChanged(JoinTokenImage token) implements Tagged {}
 
   /** An expired join token is forgotten. */
-  record JoinTokenRemoved(String id) implements MetadataRecord {}
+  @Id(55)
+  record JoinTokenRemoved(String id) implements Tagged {}
 }

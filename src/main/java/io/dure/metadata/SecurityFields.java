@@ -93,15 +93,6 @@ final class SecurityFields {
     return new MetadataRecord.QuotaChanged(new QuotaEntity(parts), key, value);
   }
 
-  static FieldWriter write(FieldWriter out, JoinTokenImage token) {
-    return out.text(token.id())
-        .varlong(token.endMs())
-        .varlong(token.maxUses())
-        .varlong(token.uses())
-        .bool(token.revoked())
-        .text(token.creator());
-  }
-
   static JoinTokenImage joinToken(FieldReader in) {
     return new JoinTokenImage(
         in.text(), in.varlong(), in.varlongAsInt(), in.varlongAsInt(), in.bool(), in.text());

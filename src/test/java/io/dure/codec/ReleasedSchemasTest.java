@@ -2,6 +2,7 @@ package io.dure.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.metadata.MetadataRecord;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.PeerMessage;
@@ -32,6 +33,7 @@ class ReleasedSchemasTest {
     describe("hello", Class.forName("io.dure.wire.PeerHelloCodec$Extension"));
     describe("message", PeerMessage.class);
     describe("request", TypedRequest.class);
+    describe("metadata", MetadataRecord.Tagged.class);
 
     assertThat(lines)
         .as("a released format has changed; add a field with @Tag, or a record with a new @Id")

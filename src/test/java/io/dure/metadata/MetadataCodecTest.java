@@ -252,6 +252,40 @@ class MetadataCodecTest {
             "3500" + "02" + "0100" + "0201" + "03617070" + "016b" + "01" + "3ff0000000000000");
   }
 
+  @Test
+  void joinTokensAreWrittenTaggedAndReadInBothVersions() {
+    var changed =
+        new MetadataRecord.JoinTokenChanged(new JoinTokenImage("a", 300, 2, 1, true, "b"));
+    var removed = new MetadataRecord.JoinTokenRemoved("a");
+
+    assertThat(hex(changed))
+        .isEqualTo(
+            "3601"
+                + "0161"
+                + "000000000000012c"
+                + "00000002"
+                + "00000001"
+                + "01"
+                + "0162"
+                + "00"
+                + "00");
+    assertThat(hex(removed)).isEqualTo("3701" + "0161" + "00");
+    assertThat(decoded("3600" + "0161" + "ac02" + "02" + "01" + "01" + "0162")).isEqualTo(changed);
+    assertThat(decoded("3700" + "0161")).isEqualTo(removed);
+  }
+
+  @Test
+  void unknownTagIsSkippedAndUnknownVersionIsRejected() {
+    assertThat(decoded("3701" + "0161" + "01" + "07" + "00000002" + "abcd"))
+        .isEqualTo(new MetadataRecord.JoinTokenRemoved("a"));
+    assertThatThrownBy(() -> decoded("3702" + "0161" + "00"))
+        .hasMessageContaining("older version of the program");
+  }
+
+  private static MetadataRecord decoded(String hex) {
+    return MetadataCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)));
+  }
+
   private static MetadataRecord registered(FeatureRange... features) {
     return new MetadataRecord.BrokerRegistered(
         new NodeId(5),
