@@ -4,7 +4,6 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.NodeRoles;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import java.util.ArrayList;
@@ -80,7 +79,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     List<Broker> brokers = new ArrayList<>();
     int open = 0;
     for (BrokerImage broker : image.brokers()) {
-      if (NodeRoles.isControllerOnly(broker)) {
+      if (broker.controllerOnly()) {
         continue;
       }
       BrokerDuty brokerDuty = standings.getOrDefault(broker.node(), BrokerDuty.ABSENT);
@@ -118,7 +117,7 @@ public record Layout(List<Broker> brokers, List<Partition> partitions) {
     for (TopicImage topic : image.topics()) {
       for (PartitionImage partition : topic.partitions()) {
         for (NodeId node : partition.members()) {
-          if (image.broker(node).map(NodeRoles::isControllerOnly).orElse(true)) {
+          if (image.broker(node).map(BrokerImage::controllerOnly).orElse(true)) {
             unknown.add(node);
           }
         }

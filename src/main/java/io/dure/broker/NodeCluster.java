@@ -9,7 +9,6 @@ import io.dure.broker.request.ClientAddresses;
 import io.dure.broker.request.Cluster;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.runtime.Node;
 import io.dure.runtime.partition.api.Partitions.Leadership;
@@ -58,7 +57,7 @@ public record NodeCluster(NodeId self, Node node, Clock clock, ClientAddresses a
 
   @Override
   public Optional<Endpoint> addressOf(BrokerImage broker, Endpoint arrivedAt) {
-    return NodeRoles.isControllerOnly(broker) ? Optional.empty() : addresses.of(broker, arrivedAt);
+    return broker.controllerOnly() ? Optional.empty() : addresses.of(broker, arrivedAt);
   }
 
   @Override

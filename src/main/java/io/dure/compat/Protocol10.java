@@ -13,6 +13,7 @@ import io.dure.base.CheckFailed;
 import io.dure.base.Endpoint;
 import io.dure.base.FeatureRange;
 import io.dure.base.Incarnation;
+import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
@@ -28,12 +29,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * Version 10 of the peer protocol, that of release {@code e4e672d3}: each message is a type byte
  * and its fields. Messages and fields that this version lacks are not sent.
  */
 public final class Protocol10 implements PeerProtocol {
+  // A registration carries two flags as entries after its features.
+  private static final FeatureRange RECORDED_IN_DIRECTORY =
+      new FeatureRange("dure.remembered.lives", 0, 0);
+  private static final FeatureRange CONTROLLER_ONLY =
+      new FeatureRange("dure.controller.only", 0, 0);
+
   private static final int FOLLOW = 1;
   private static final int BEGIN = 2;
   private static final int BEGAN = 3;
@@ -171,7 +179,14 @@ public final class Protocol10 implements PeerProtocol {
     out.int8(REGISTER).int32(m.node().value()).uuid(m.process());
     text(out, m.endpoint().host()).int32(m.endpoint().port()).bool(m.rack().isPresent());
     m.rack().ifPresent(rack -> text(out, rack));
-    list(out, m.features(), each -> text(out, each.feature()).int32(each.min()).int32(each.max()));
+    List<FeatureRange> entries = new ArrayList<>(m.features());
+    if (m.recordedInDirectory()) {
+      entries.add(RECORDED_IN_DIRECTORY);
+    }
+    if (m.controllerOnly()) {
+      entries.add(CONTROLLER_ONLY);
+    }
+    list(out, entries, each -> text(out, each.feature()).int32(each.min()).int32(each.max()));
   }
 
   private static void writeReplication(PartitionId id, ReplicaMessage message, FieldWriter out) {
@@ -289,12 +304,16 @@ public final class Protocol10 implements PeerProtocol {
   }
 
   private static PeerMessage.Register readRegistration(FieldReader in) {
+    NodeId node = node(in);
+    UUID process = in.uuid();
+    var endpoint = new Endpoint(text(in), in.int32());
+    Optional<String> rack = in.bool() ? Optional.of(text(in)) : Optional.empty();
+    List<FeatureRange> entries =
+        new ArrayList<>(list(in, () -> new FeatureRange(text(in), in.int32(), in.int32())));
+    boolean controllerOnly = entries.remove(CONTROLLER_ONLY);
+    boolean recordedInDirectory = entries.remove(RECORDED_IN_DIRECTORY);
     return new PeerMessage.Register(
-        node(in),
-        in.uuid(),
-        new Endpoint(text(in), in.int32()),
-        in.bool() ? Optional.of(text(in)) : Optional.empty(),
-        list(in, () -> new FeatureRange(text(in), in.int32(), in.int32())));
+        node, process, endpoint, rack, entries, controllerOnly, recordedInDirectory);
   }
 
   private static ReplicaMessage readReplication(int type, int epoch, FieldReader in) {

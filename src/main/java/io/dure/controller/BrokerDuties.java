@@ -3,7 +3,6 @@ package io.dure.controller;
 import io.dure.balance.BrokerDuty;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
-import io.dure.metadata.NodeRoles;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +33,7 @@ final class BrokerDuties {
   Map<NodeId, BrokerDuty> of(long graceMs) {
     Map<NodeId, BrokerDuty> standings = new TreeMap<>();
     for (BrokerImage broker : context.image().brokers()) {
-      if (!NodeRoles.isControllerOnly(broker)) {
+      if (!broker.controllerOnly()) {
         standings.put(broker.node(), of(broker, graceMs));
       }
     }

@@ -1,12 +1,10 @@
 package io.dure.controller;
 
-import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.FeatureMismatch;
 import io.dure.metadata.MetadataRecord;
-import io.dure.metadata.NodeRoles;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +77,8 @@ final class BrokerRegistrations {
     }
     known.map(BrokerImage::process).ifPresent(this::endLifeOf);
     context.flush();
+    // A node that holds replicas remains a broker, because clients must be able to reach it.
+    boolean controllerOnly = request.controllerOnly() && context.loads().copies(node) == 0;
     context.append(
         List.of(
             new MetadataRecord.BrokerRegistered(
@@ -87,17 +87,12 @@ final class BrokerRegistrations {
                 context.nextIncarnation(),
                 request.endpoint(),
                 request.rack(),
-                features(request))));
+                request.features(),
+                controllerOnly,
+                request.recordedInDirectory())));
     raiseLevelOfDefaults();
     liveness.registered(node);
     return Optional.of(node);
-  }
-
-  /** A node that holds replicas remains a broker, because clients must be able to reach it. */
-  private List<FeatureRange> features(ControllerEvent.RegistrationRequested request) {
-    return context.loads().copies(request.node()) > 0
-        ? NodeRoles.withRole(request.features(), false)
-        : request.features();
   }
 
   /** Reaches the level that the brokers' own default for topics asks for, once all support it. */

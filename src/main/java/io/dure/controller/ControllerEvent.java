@@ -48,13 +48,17 @@ public sealed interface ControllerEvent {
    * metadata log.
    *
    * @param features the features that its program supports
+   * @param controllerOnly see {@link io.dure.metadata.BrokerImage}, also for {@code
+   *     recordedInDirectory}
    */
   record RegistrationRequested(
       NodeId node,
       UUID process,
       Endpoint endpoint,
       Optional<String> rack,
-      List<FeatureRange> features)
+      List<FeatureRange> features,
+      boolean controllerOnly,
+      boolean recordedInDirectory)
       implements ControllerEvent {
     public RegistrationRequested {
       features = List.copyOf(features);

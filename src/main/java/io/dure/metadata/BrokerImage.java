@@ -12,6 +12,9 @@ import java.util.UUID;
  * One broker according to the metadata log. {@code live} is false while it is fenced.
  *
  * @param features the features that its program supports; empty if its release did not report them
+ * @param controllerOnly whether it has {@code process.roles=controller} ({@link NodeRoles})
+ * @param recordedInDirectory whether its data directory records the id of this process, so that a
+ *     replaced directory can be detected; false for early releases
  */
 public record BrokerImage(
     NodeId node,
@@ -20,12 +23,23 @@ public record BrokerImage(
     Endpoint endpoint,
     Optional<String> rack,
     List<FeatureRange> features,
+    boolean controllerOnly,
+    boolean recordedInDirectory,
     boolean live) {
   public BrokerImage {
     features = List.copyOf(features);
   }
 
   BrokerImage withLive(boolean now) {
-    return new BrokerImage(node, process, incarnation, endpoint, rack, features, now);
+    return new BrokerImage(
+        node,
+        process,
+        incarnation,
+        endpoint,
+        rack,
+        features,
+        controllerOnly,
+        recordedInDirectory,
+        now);
   }
 }

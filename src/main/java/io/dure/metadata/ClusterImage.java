@@ -289,7 +289,9 @@ public final class ClusterImage {
               broker.incarnation(),
               broker.endpoint(),
               broker.rack(),
-              broker.features()));
+              broker.features(),
+              broker.controllerOnly(),
+              broker.recordedInDirectory()));
       if (!broker.live()) {
         records.add(new MetadataRecord.BrokerFenced(broker.node(), broker.incarnation()));
       }

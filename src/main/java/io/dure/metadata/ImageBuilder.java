@@ -142,6 +142,8 @@ final class ImageBuilder {
                 r.endpoint(),
                 r.rack(),
                 r.features(),
+                r.controllerOnly(),
+                r.recordedInDirectory(),
                 true));
   }
 

@@ -41,6 +41,12 @@ public final class MetadataCodec {
   /** Version 1 of a registration has the features that the broker's program supports. */
   private static final int WITH_FEATURES = 1;
 
+  // A registration stores two flags as entries after its features, which earlier releases keep.
+  private static final FeatureRange RECORDED_IN_DIRECTORY =
+      new FeatureRange("dure.remembered.lives", 0, 0);
+  private static final FeatureRange CONTROLLER_ONLY =
+      new FeatureRange("dure.controller.only", 0, 0);
+
   private static final String OLDER_PROGRAM =
       "; this node runs an older version of the program than the metadata needs";
 
@@ -163,7 +169,14 @@ public final class MetadataCodec {
   }
 
   private static FieldWriter registration(MetadataRecord.BrokerRegistered r) {
-    int version = r.features().isEmpty() ? VERSION : WITH_FEATURES;
+    List<FeatureRange> entries = new ArrayList<>(r.features());
+    if (r.recordedInDirectory()) {
+      entries.add(RECORDED_IN_DIRECTORY);
+    }
+    if (r.controllerOnly()) {
+      entries.add(CONTROLLER_ONLY);
+    }
+    int version = entries.isEmpty() ? VERSION : WITH_FEATURES;
     FieldWriter out =
         start(BROKER_REGISTERED, version)
             .varlong(r.node().value())
@@ -173,9 +186,8 @@ public final class MetadataCodec {
             .varlong(r.endpoint().port())
             .optionalText(r.rack());
     if (version >= WITH_FEATURES) {
-      out.varlong(r.features().size());
-      r.features()
-          .forEach(each -> out.text(each.feature()).varlong(each.min()).varlong(each.max()));
+      out.varlong(entries.size());
+      entries.forEach(each -> out.text(each.feature()).varlong(each.min()).varlong(each.max()));
     }
     return out;
   }
@@ -331,9 +343,18 @@ public final class MetadataCodec {
     String host = in.text();
     int port = in.varlongAsInt();
     Optional<String> rack = in.optionalText();
-    List<FeatureRange> features = version < WITH_FEATURES ? List.of() : features(in);
+    List<FeatureRange> entries = version < WITH_FEATURES ? new ArrayList<>() : features(in);
+    boolean controllerOnly = entries.remove(CONTROLLER_ONLY);
+    boolean recordedInDirectory = entries.remove(RECORDED_IN_DIRECTORY);
     return new MetadataRecord.BrokerRegistered(
-        node, process, incarnation, new Endpoint(host, port), rack, features);
+        node,
+        process,
+        incarnation,
+        new Endpoint(host, port),
+        rack,
+        entries,
+        controllerOnly,
+        recordedInDirectory);
   }
 
   private static List<FeatureRange> features(FieldReader in) {

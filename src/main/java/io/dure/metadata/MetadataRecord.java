@@ -66,6 +66,7 @@ public sealed interface MetadataRecord {
    *     own registration
    * @param features the features that its program supports; empty in records of version 0, which do
    *     not have them
+   * @param controllerOnly see {@link BrokerImage}, also for {@code recordedInDirectory}
    */
   record BrokerRegistered(
       NodeId node,
@@ -73,7 +74,9 @@ public sealed interface MetadataRecord {
       Incarnation incarnation,
       Endpoint endpoint,
       Optional<String> rack,
-      List<FeatureRange> features)
+      List<FeatureRange> features,
+      boolean controllerOnly,
+      boolean recordedInDirectory)
       implements MetadataRecord {
     public BrokerRegistered {
       features = List.copyOf(features);
@@ -86,7 +89,7 @@ public sealed interface MetadataRecord {
         Incarnation incarnation,
         Endpoint endpoint,
         Optional<String> rack) {
-      this(node, process, incarnation, endpoint, rack, List.of());
+      this(node, process, incarnation, endpoint, rack, List.of(), false, false);
     }
   }
 

@@ -4,10 +4,8 @@ import io.dure.base.NodeId;
 import io.dure.controller.ControllerEvent;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.Feature;
-import io.dure.metadata.NodeRoles;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.metadata.MetadataHost;
-import io.dure.runtime.metadata.PreviousIncarnations;
 import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.settings.NodeSettings;
 import java.util.HashMap;
@@ -137,8 +135,9 @@ final class BrokerLifecycle {
             settings.process(),
             settings.endpoint(),
             settings.rack(),
-            NodeRoles.withRole(
-                PreviousIncarnations.with(Feature.supported()), settings.controllerOnly()));
+            Feature.supported(),
+            settings.controllerOnly(),
+            /* recordedInDirectory= */ true);
     Optional<NodeId> leader = metadata.published().leader();
     if (leader.isPresent() && !metadata.hasLostContactWithLeader()) {
       context.sender().send(leader.get(), registration);
@@ -169,7 +168,9 @@ final class BrokerLifecycle {
                   register.process(),
                   register.endpoint(),
                   register.rack(),
-                  register.features()));
+                  register.features(),
+                  register.controllerOnly(),
+                  register.recordedInDirectory()));
     } else if (from.equals(register.node()) && !from.equals(settings.self())) {
       metadata
           .published()

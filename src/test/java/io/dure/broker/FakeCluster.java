@@ -90,7 +90,9 @@ public final class FakeCluster implements Cluster {
               new Incarnation(id),
               new Endpoint("host" + id, 9090 + id),
               id == 3 ? Optional.of("r3") : Optional.empty(),
-              Feature.supported()));
+              Feature.supported(),
+              false,
+              false));
     }
   }
 

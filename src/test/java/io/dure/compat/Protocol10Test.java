@@ -76,7 +76,9 @@ class Protocol10Test {
               ID,
               new Endpoint("두레", 9092),
               Optional.of("r"),
-              List.of(new FeatureRange("f", 0, 2))),
+              List.of(new FeatureRange("f", 0, 2)),
+              false,
+              false),
           new PeerMessage.InSync(P, 1, Set.of(new NodeId(2))),
           new PeerMessage.Loads(List.of(new PeerMessage.LoadOf(P, 1, 2))),
           new PeerMessage.Opened(P, 1),
@@ -95,6 +97,33 @@ class Protocol10Test {
     assertThat(MESSAGES.stream().map(message -> hex(encode(client, message)))).isEqualTo(recorded);
     assertThat(server.decode(ByteBuffer.wrap(HexFormat.of().parseHex(String.join("", recorded)))))
         .isEqualTo(MESSAGES);
+  }
+
+  @Test
+  void flagsOfARegistrationAreSentAsEntriesAfterItsFeatures() {
+    var feature = new FeatureRange("f", 0, 2);
+    var entries =
+        List.of(
+            feature,
+            new FeatureRange("dure.remembered.lives", 0, 0),
+            new FeatureRange("dure.controller.only", 0, 0));
+    PeerMessage flagged = registration(List.of(feature), true);
+    String sent = hex(encode(client, registration(entries, false)));
+
+    assertThat(hex(encode(client, flagged))).isEqualTo(sent);
+    assertThat(server.decode(ByteBuffer.wrap(HexFormat.of().parseHex(sent))))
+        .containsExactly(flagged);
+  }
+
+  private static PeerMessage registration(List<FeatureRange> features, boolean flags) {
+    return new PeerMessage.Register(
+        NodeId.of(1),
+        new UUID(1, 2),
+        new Endpoint("h", 1),
+        Optional.empty(),
+        features,
+        flags,
+        flags);
   }
 
   @Test

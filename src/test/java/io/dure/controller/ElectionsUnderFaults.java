@@ -237,7 +237,9 @@ final class ElectionsUnderFaults {
               replica.process,
               new Endpoint("h", 1),
               Optional.empty(),
-              Feature.supported()));
+              Feature.supported(),
+              false,
+              false));
     }
   }
 

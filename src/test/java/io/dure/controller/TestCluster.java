@@ -126,7 +126,9 @@ final class TestCluster {
             process,
             new Endpoint("127.0.0.1", 9092 + node),
             Optional.empty(),
-            features));
+            features,
+            false,
+            false));
   }
 
   /** The features of an earlier release, which does not know {@code feature}. */

@@ -105,7 +105,9 @@ class ClusterImageTest {
                         new Incarnation(50),
                         new Endpoint("h", 1),
                         Optional.empty(),
-                        supported),
+                        supported,
+                        true,
+                        true),
                     new MetadataRecord.BrokerFenced(ONE, new Incarnation(50)),
                     new MetadataRecord.ReplicationFactorRequested(partition, 3)),
                 100);
@@ -113,6 +115,8 @@ class ClusterImageTest {
     ClusterImage read = ImageSnapshot.read(ImageSnapshot.write(image));
 
     assertThat(read.broker(ONE).orElseThrow().features()).isEqualTo(supported);
+    assertThat(read.broker(ONE).orElseThrow())
+        .matches(it -> it.controllerOnly() && it.recordedInDirectory());
     assertThat(read.partition(partition).orElseThrow().askedCopies()).isEqualTo(3);
   }
 

@@ -68,7 +68,9 @@ class MetadataCodecTest {
               new Incarnation(7),
               new Endpoint("h", 1),
               Optional.empty(),
-              List.of(new FeatureRange("group.version", 0, 1), new FeatureRange("x", 3, 300))),
+              List.of(new FeatureRange("group.version", 0, 1), new FeatureRange("x", 3, 300)),
+              true,
+              false),
           new MetadataRecord.BrokerFenced(new NodeId(2), new Incarnation(9)),
           new MetadataRecord.BrokerUnfenced(new NodeId(2), new Incarnation(9)),
           new MetadataRecord.BrokerRemoved(new NodeId(Integer.MAX_VALUE)),
@@ -282,6 +284,30 @@ class MetadataCodecTest {
         .hasMessageContaining("older version of the program");
   }
 
+  @Test
+  void flagsOfARegistrationAreStoredAsEntriesAfterItsFeatures() {
+    var feature = new FeatureRange("f", 1, 2);
+    var flagged =
+        new MetadataRecord.BrokerRegistered(
+            new NodeId(5),
+            new UUID(3, 4),
+            new Incarnation(7),
+            new Endpoint("h", 1),
+            Optional.empty(),
+            List.of(feature),
+            true,
+            true);
+    String stored =
+        hex(
+            registered(
+                feature,
+                new FeatureRange("dure.remembered.lives", 0, 0),
+                new FeatureRange("dure.controller.only", 0, 0)));
+
+    assertThat(hex(flagged)).isEqualTo(stored);
+    assertThat(decoded(stored)).isEqualTo(flagged);
+  }
+
   private static MetadataRecord decoded(String hex) {
     return MetadataCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex)));
   }
@@ -293,7 +319,9 @@ class MetadataCodecTest {
         new Incarnation(7),
         new Endpoint("h", 1),
         Optional.empty(),
-        List.of(features));
+        List.of(features),
+        false,
+        false);
   }
 
   private static String hex(MetadataRecord record) {

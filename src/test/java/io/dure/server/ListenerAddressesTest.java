@@ -32,6 +32,8 @@ class ListenerAddressesTest {
         new Endpoint("inside-" + node, 9092),
         Optional.empty(),
         List.of(),
+        false,
+        true,
         true);
   }
 

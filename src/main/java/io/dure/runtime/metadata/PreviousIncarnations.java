@@ -1,7 +1,6 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.DataFolderHistory;
-import io.dure.base.FeatureRange;
 import io.dure.base.NodeId;
 import io.dure.log.format.BatchSpan;
 import io.dure.log.format.LogRecord;
@@ -32,12 +31,6 @@ public final class PreviousIncarnations {
    * @param covers the processes that were heard from until then
    */
   private record Told(UUID missing, List<UUID> covers) {}
-
-  /**
-   * Feature that says that a process is remembered by its data folder. Processes of earlier
-   * releases are not.
-   */
-  private static final String REMEMBERED = "dure.remembered.lives";
 
   /** So many processes of a peer are kept; data folders remember more. */
   private static final int MOST = 100;
@@ -72,17 +65,6 @@ public final class PreviousIncarnations {
   PreviousIncarnations(NodeId self, ReplicaStates states) {
     this.self = self;
     this.states = states;
-  }
-
-  /** The features that a node registers with. */
-  public static List<FeatureRange> with(List<FeatureRange> supported) {
-    var features = new ArrayList<FeatureRange>(supported);
-    features.add(new FeatureRange(REMEMBERED, 0, 0));
-    return features;
-  }
-
-  private static boolean isRemembered(List<FeatureRange> features) {
-    return features.stream().anyMatch(each -> each.feature().equals(REMEMBERED));
   }
 
   /** Takes records of the log that were found at the start. */
@@ -161,7 +143,7 @@ public final class PreviousIncarnations {
     return newer.isEmpty()
         ? missing(image, node, dataFolderHistory)
         : newer
-            .filter(registered -> isRemembered(registered.features()))
+            .filter(MetadataRecord.BrokerRegistered::recordedInDirectory)
             .filter(known -> dataFolderHistory.lack(known.process(), known.incarnation().value()))
             .map(MetadataRecord.BrokerRegistered::process);
   }
@@ -171,7 +153,7 @@ public final class PreviousIncarnations {
       ClusterImage image, NodeId node, DataFolderHistory dataFolderHistory) {
     return image
         .broker(node)
-        .filter(broker -> isRemembered(broker.features()))
+        .filter(BrokerImage::recordedInDirectory)
         .filter(known -> dataFolderHistory.lack(known.process(), known.incarnation().value()))
         .map(BrokerImage::process);
   }
@@ -182,7 +164,7 @@ public final class PreviousIncarnations {
     last =
         image
             .broker(self)
-            .filter(broker -> isRemembered(broker.features()))
+            .filter(BrokerImage::recordedInDirectory)
             .map(broker -> new Registered(broker.process(), broker.incarnation().value()));
   }
 
@@ -198,7 +180,7 @@ public final class PreviousIncarnations {
                 .filter(before -> states.lives().lack(before.process(), before.at()))
                 .map(Registered::process);
         last =
-            isRemembered(registered.features())
+            registered.recordedInDirectory()
                 ? Optional.of(
                     new Registered(registered.process(), registered.incarnation().value()))
                 : Optional.empty();

@@ -126,7 +126,9 @@ public sealed interface PeerMessage {
       UUID process,
       Endpoint endpoint,
       Optional<String> rack,
-      List<FeatureRange> features)
+      List<FeatureRange> features,
+      boolean controllerOnly,
+      boolean recordedInDirectory)
       implements PeerMessage {
     public Register {
       features = List.copyOf(features);

@@ -38,7 +38,9 @@ class PreviousIncarnationsTest {
                   new Incarnation(1),
                   new Endpoint("b", 9092),
                   Optional.empty(),
-                  PreviousIncarnations.with(List.of()))),
+                  List.of(),
+                  false,
+                  true)),
           2);
 
   private Optional<UUID> connect(UUID... processes) {

@@ -157,7 +157,9 @@ class PeerCodecTest {
               uuid(),
               new Endpoint(text(), random.nextInt(65_536)),
               random.nextBoolean() ? Optional.of(text()) : Optional.empty(),
-              list(() -> new FeatureRange(text(), random.nextInt(9), random.nextInt(99))));
+              list(() -> new FeatureRange(text(), random.nextInt(9), random.nextInt(99))),
+              random.nextBoolean(),
+              random.nextBoolean());
       case 13 -> new PeerMessage.InSync(partition(), epoch(), new HashSet<>(list(this::node)));
       case 14 -> new PeerMessage.ControllerRequest(random.nextLong(), blob(10_000));
       case 15 ->
