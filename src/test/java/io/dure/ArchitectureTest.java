@@ -110,10 +110,10 @@ class ArchitectureTest {
     arrows.put("doctor", Set.of("base"));
     arrows.put("pki", Set.of());
     arrows.put("config", Set.of());
-    arrows.put("console", Set.of("base", "security", "metadata", "doctor"));
+    arrows.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
     arrows.put("server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "pki")));
     // No package may use compat, so that it can be deleted.
-    arrows.put("compat", union(DATA, PROTOCOL, SHELL));
+    arrows.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console")));
     // The command line is a client like any other: the launcher starts brokers, not it.
     arrows.put("cli", Set.of("base", "config", "security", "doctor", "pki"));
     return arrows;

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 
 /**
  * The translations for the responses that are due, because a response of {@link Protocol10} does
@@ -16,7 +16,8 @@ final class OpenRequests {
   /** Far above the requests that a node has in flight. The oldest entries are of lost requests. */
   private static final int MAX_ENTRIES = 20_000;
 
-  private final SequencedMap<Long, UnaryOperator<ByteBuffer>> responses = new LinkedHashMap<>();
+  private final SequencedMap<Long, Function<ByteBuffer, Optional<ByteBuffer>>> responses =
+      new LinkedHashMap<>();
 
   /** Returns the translated request. */
   synchronized ByteBuffer open(long id, Translation translation) {
@@ -32,10 +33,10 @@ final class OpenRequests {
    * stays, because a request to the controller may be repeated and a frame may be encoded twice.
    */
   Optional<ByteBuffer> translate(long id, Optional<ByteBuffer> response) {
-    return response.flatMap(bytes -> find(id).map(translation -> translation.apply(bytes)));
+    return response.flatMap(bytes -> find(id).flatMap(translation -> translation.apply(bytes)));
   }
 
-  private synchronized Optional<UnaryOperator<ByteBuffer>> find(long id) {
+  private synchronized Optional<Function<ByteBuffer, Optional<ByteBuffer>>> find(long id) {
     return Optional.ofNullable(responses.get(id));
   }
 }

@@ -7,10 +7,10 @@ import io.dure.base.PartitionId;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.AdoptedEpochs;
 import io.dure.rpc.PeerRequest.Authorities;
-import io.dure.rpc.PeerRequest.ConsoleQuery;
 import io.dure.rpc.PeerRequest.Kafka;
 import io.dure.rpc.RequestCodec;
 import io.dure.rpc.TypedRequest;
@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /**
  * Translates between typed requests and their forms in {@link Protocol10}. There a request is one
@@ -30,7 +29,7 @@ final class Protocol10Requests {
   /** No release has this key, so the node sends an empty response. */
   private static final short UNSUPPORTED = -1;
 
-  private static final short CONSOLE = -2;
+  static final short CONSOLE = -2;
   private static final short EPOCHS = -3;
   private static final short RECORDS_AS_WRITTEN = -4;
   private static final short RECORDS_AS_COMPACTED = -5;
@@ -38,8 +37,8 @@ final class Protocol10Requests {
 
   private static final int UNKNOWN_EPOCH = Integer.MAX_VALUE;
 
-  /** A request in the other form, and the translation of its response back. */
-  record Translation(ByteBuffer request, UnaryOperator<ByteBuffer> response) {}
+  /** A request in the other form, and the translation of its response back, if it has one. */
+  record Translation(ByteBuffer request, Function<ByteBuffer, Optional<ByteBuffer>> response) {}
 
   private Protocol10Requests() {}
 
@@ -69,12 +68,8 @@ final class Protocol10Requests {
               describe,
               textRequest(CONSOLE, StatusText.VITALS),
               bytes -> StatusText.readVitals(utf8(bytes)));
-      case ConsoleQuery query ->
-          toOld(
-              query,
-              textRequest(CONSOLE, query.query()),
-              bytes -> new ConsoleQuery.Response(utf8(bytes)));
-      default -> new Translation(textRequest(UNSUPPORTED, ""), UnaryOperator.identity());
+      case ConsoleRequest<?> console -> ConsoleQueries.outgoing(console);
+      default -> unsupported();
     };
   }
 
@@ -105,10 +100,7 @@ final class Protocol10Requests {
           toTyped(
               new Authorities(Optional.of(in.utf8(in.remaining())).filter(pem -> !pem.isEmpty())),
               Protocol10Requests::writeAuthorities);
-      case CONSOLE ->
-          toTyped(
-              new ConsoleQuery(in.utf8(in.remaining())),
-              response -> StandardCharsets.UTF_8.encode(response.text()));
+      case CONSOLE -> ConsoleQueries.incoming(in.utf8(in.remaining()));
       default -> toTyped(new Kafka(old), Kafka.Response::body);
     };
   }
@@ -117,13 +109,23 @@ final class Protocol10Requests {
   static <R> Translation toOld(
       TypedRequest<R> request, ByteBuffer old, Function<ByteBuffer, R> read) {
     var schema = RequestCodec.responseSchema(request);
-    return new Translation(old, bytes -> schema.encode(read.apply(bytes)));
+    return new Translation(old, bytes -> Optional.of(schema.encode(read.apply(bytes))));
   }
 
   static <R> Translation toTyped(TypedRequest<R> request, Function<R, ByteBuffer> write) {
     var schema = RequestCodec.responseSchema(request);
     return new Translation(
-        RequestCodec.encode(request), bytes -> write.apply(schema.decode(bytes)));
+        RequestCodec.encode(request), bytes -> Optional.of(write.apply(schema.decode(bytes))));
+  }
+
+  /** An outgoing request that the previous release lacks. */
+  static Translation unsupported() {
+    return new Translation(textRequest(UNSUPPORTED, ""), _ -> Optional.empty());
+  }
+
+  /** An incoming request without a typed form. No request has the id 0. */
+  static Translation unknown() {
+    return new Translation(new FieldWriter().varint(0).toBuffer(), _ -> Optional.empty());
   }
 
   private static AdoptedEpochs.Response readEpochs(ByteBuffer bytes) {
@@ -155,11 +157,11 @@ final class Protocol10Requests {
         });
   }
 
-  private static ByteBuffer textRequest(short key, String text) {
+  static ByteBuffer textRequest(short key, String text) {
     return new FieldWriter().int16(key).raw(text.getBytes(StandardCharsets.UTF_8)).toBuffer();
   }
 
-  private static String utf8(ByteBuffer bytes) {
+  static String utf8(ByteBuffer bytes) {
     return StandardCharsets.UTF_8.decode(bytes.duplicate()).toString();
   }
 }

@@ -3,6 +3,7 @@ package io.dure.console;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.console.login.Visitor;
+import io.dure.rpc.Denial;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PatternType;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
  * The commands that give a right, for people to copy. Names come from clients, who may have chosen
  * them for what a shell makes of them: a command is only made if it means exactly this right.
  */
-final class AclCommands {
+public final class AclCommands {
   /** A shell and the command line take such a word as it is. */
   private static final String PLAIN = "\\w[\\w.,@%+=/-]*";
 
@@ -39,6 +40,24 @@ final class AclCommands {
   }
 
   private AclCommands() {}
+
+  /** Returns an ACL in Kafka's words. */
+  public static String text(Acl rule) {
+    return "%s %s %s %s%s, %s, host %s"
+        .formatted(
+            rule.permission(),
+            rule.operation(),
+            rule.resource().type(),
+            rule.resource().name(),
+            rule.resource().patternType() == PatternType.PREFIXED ? "*" : "",
+            rule.principal(),
+            rule.host());
+  }
+
+  /** The command that allows exactly the denied operation. */
+  public static Optional<String> allowing(Denial denial) {
+    return allowing(denial.principal(), denial.operation(), denial.type(), denial.name());
+  }
 
   /** The command that allows an operation; empty if the name cannot be typed. */
   static Optional<String> allowing(
@@ -74,7 +93,7 @@ final class AclCommands {
   }
 
   /** The command that removes a rule which denies something. */
-  static Optional<String> removing(Acl rule) {
+  public static Optional<String> removing(Acl rule) {
     String pattern = rule.resource().name();
     boolean isPrefix = rule.resource().patternType() == PatternType.PREFIXED;
     boolean isAll = !isPrefix && pattern.equals("*");

@@ -64,7 +64,7 @@ final class Api implements Page {
             Map.entry("/api/topic", topics::one),
             Map.entry("/api/rights", topics::rights),
             Map.entry(
-                "/api/messages", ofTopic(AclOperation.READ, quotas.consuming(topics::messages))),
+                "/api/messages", ofTopic(AclOperation.READ, quotas.consuming(records::messages))),
             Map.entry("/api/records", ofTopic(AclOperation.READ, quotas.consuming(records::page))),
             Map.entry("/api/record", ofTopic(AclOperation.READ, quotas.consuming(records::one))),
             Map.entry("/api/groups", groups::list),

@@ -1,6 +1,7 @@
 package io.dure.console;
 
 import io.dure.base.JsonWriter;
+import io.dure.rpc.ConsoleRequest.Clients;
 import java.util.TreeMap;
 
 /**
@@ -18,21 +19,13 @@ final class ClientApi {
 
   /** Lists the clients of all nodes. Nodes that do not answer are left out. */
   Answer list(Query query) {
-    String filter = query.value("filter").orElse("");
-    String question = "clients?filter=" + Query.encoded(filter);
     var json = new JsonWriter().begin().put("most", MOST);
-    json.array(
-        "nodes",
-        into -> {
-          for (PeerConsoleReply each : PeerConsoleReply.all(nodeView, question)) {
-            into.begin().put("node", each.node().value()).raw("clients", each.answer()).end();
-          }
-        });
+    PeerConsoles.write(json, "clients", nodeView, new Clients(query.value("filter").orElse("")));
     return Answer.json(json.end().toString());
   }
 
   /** Returns the clients of this node. */
-  static String told(NodeView nodeView, String filter) {
+  static String local(NodeView nodeView, String filter) {
     var json = new JsonWriter().beginArray();
     for (NodeView.Client client : nodeView.clients(filter, MOST)) {
       json.begin()

@@ -7,14 +7,15 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.ConsoleRequest.MetricsHistory;
+import io.dure.rpc.ConsoleRequest.Sizes;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 
 /**
  * Serves the state of the whole cluster: brokers, leaders, moves, events and the history of the
@@ -246,7 +247,7 @@ final class ClusterApi {
                     .map(partition -> new Move(topic.name(), partition)))
             .limit(MAX_DETAIL)
             .toList();
-    Map<String, Long> sizes = sizes(moving);
+    Map<NodeId, Sizes.Response> sizes = sizes(moving);
     var json = new JsonWriter().begin().put("image", nodeView.image().endOffset());
     json.array("moves", into -> moving.forEach(move -> move.write(into, sizes)));
     Optional<ClusterClient.Plan> plan = plan();
@@ -286,32 +287,14 @@ final class ClusterApi {
     json.array("reasonsKo", into -> move.inKorean().forEach(into::item)).end();
   }
 
-  /** Returns the sizes in bytes of the moving partitions' replicas, by "node topic partition". */
-  private Map<String, Long> sizes(List<Move> moving) {
-    if (moving.isEmpty()) {
-      return Map.of();
-    }
-    String at =
-        moving.stream()
-            .limit(MOVES_MEASURED)
-            .map(move -> move.topic() + ":" + move.partition().id().index())
-            .collect(Collectors.joining(","));
-    Map<String, Long> sizes = new HashMap<>();
-    for (PeerConsoleReply each : PeerConsoleReply.all(nodeView, "sizes?at=" + at)) {
-      each.answer()
-          .lines()
-          .map(line -> line.split(" ", -1))
-          .filter(parts -> parts.length == 3)
-          .forEach(parts ->
-              PeerConsoleReply.read(parts[2], Long::valueOf)
-                  .ifPresent(bytes ->
-                      sizes.put(each.node().value() + " " + parts[0] + " " + parts[1], bytes)));
-    }
-    return sizes;
+  /** Returns the sizes of the first moving partitions' replicas, by node. */
+  private Map<NodeId, Sizes.Response> sizes(List<Move> moving) {
+    List<TopicPartition> partitions = moving.stream().limit(MOVES_MEASURED).map(Move::id).toList();
+    return partitions.isEmpty() ? Map.of() : PeerConsoles.all(nodeView, new Sizes(partitions));
   }
 
   private record Move(String topic, PartitionImage partition) {
-    void write(JsonWriter json, Map<String, Long> sizes) {
+    void write(JsonWriter json, Map<NodeId, Sizes.Response> sizes) {
       json.begin().put("topic", topic).put("partition", partition.id().index());
       writeNodes(json, "replicas", partition.replicas());
       writeNodes(json, "inSync", partition.inSync());
@@ -324,22 +307,20 @@ final class ClusterApi {
       json.put("bytes", whole).put("copied", Math.min(whole, copied)).end();
     }
 
-    private long size(NodeId node, Map<String, Long> sizes) {
-      return sizes.getOrDefault(node.value() + " " + topic + " " + partition.id().index(), 0L);
+    private long size(NodeId node, Map<NodeId, Sizes.Response> sizes) {
+      return sizes.containsKey(node) ? sizes.get(node).bytes().getOrDefault(id(), 0L) : 0;
+    }
+
+    TopicPartition id() {
+      return new TopicPartition(topic, partition.id().index());
     }
   }
 
   /** The metrics history of every node. Nodes that do not answer are left out. */
   Answer numbers(Query query) {
-    String question = "numbers?since=" + query.number("since", 0, 0, Long.MAX_VALUE);
+    var request = new MetricsHistory(query.number("since", 0, 0, Long.MAX_VALUE));
     var json = new JsonWriter().begin().put("everyMs", History.EVERY_MS);
-    json.array(
-        "nodes",
-        into -> {
-          for (PeerConsoleReply each : PeerConsoleReply.all(nodeView, question)) {
-            into.begin().put("node", each.node().value()).raw("history", each.answer()).end();
-          }
-        });
+    PeerConsoles.write(json, "history", nodeView, request);
     return Answer.json(json.end().toString());
   }
 }

@@ -5,6 +5,7 @@ import io.dure.console.HttpLogin.HttpPage;
 import io.dure.console.login.Rights;
 import io.dure.console.login.Visitor;
 import io.dure.metadata.ClusterImage;
+import io.dure.rpc.ConsoleRequest;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -40,9 +41,9 @@ public final class Console implements AutoCloseable {
     events.onImage(image);
   }
 
-  /** Answers a question from another node's console. May block. */
-  public String answer(String question) {
-    return consoleRpcHandler.answer(question);
+  /** Handles a request of any node's console. May block; empty if this node has no response. */
+  public <R> Optional<R> handle(ConsoleRequest<R> request) {
+    return consoleRpcHandler.handle(request);
   }
 
   /**

@@ -4,7 +4,9 @@ import io.dure.base.Endpoint;
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.metadata.BrokerImage;
+import io.dure.rpc.ConsoleRequest.Link;
 import java.net.InetAddress;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -12,42 +14,33 @@ import java.util.Optional;
  * broker stops responding.
  */
 final class ConsoleLinks {
-  private static final String LOOPBACK = "loopback ";
-  private static final String NETWORK = "network ";
-
   private final NodeView nodeView;
 
   ConsoleLinks(NodeView nodeView) {
     this.nodeView = nodeView;
   }
 
-  /** Returns what a broker reports of its own console: who can reach it, and its URL. */
-  static String report(HttpGateway gateway, Optional<String> advertisedHost) {
+  /** Returns what a broker reports of its own console. */
+  static Link.Response report(HttpGateway gateway, Optional<String> advertisedHost) {
     Endpoint bound = gateway.address();
     String host = gateway.isWildcard() ? advertisedHost.orElse(bound.host()) : bound.host();
-    return (gateway.isLoopback() ? LOOPBACK : NETWORK)
-        + (gateway.isEncrypted() ? "https://" : "http://")
-        + new Endpoint(host, bound.port());
+    String scheme = gateway.isEncrypted() ? "https://" : "http://";
+    return new Link.Response(scheme + new Endpoint(host, bound.port()), gateway.isLoopback());
   }
 
   /** Leaves out consoles that are off, of an earlier release, or on another machine's loopback. */
   Answer list(Query query) {
     var json = new JsonWriter().begin();
+    Map<NodeId, Link.Response> links = PeerConsoles.all(nodeView, new Link());
     json.array(
         "consoles",
-        into -> {
-          for (PeerConsoleReply each : PeerConsoleReply.all(nodeView, "console?")) {
-            boolean isLoopback = each.answer().startsWith(LOOPBACK);
-            if (!each.node().equals(nodeView.self())
-                && (!isLoopback || isOnThisHost(each.node()))) {
-              into.begin()
-                  .put("node", each.node().value())
-                  .put("url", each.answer().substring(each.answer().indexOf(' ') + 1))
-                  .put("loopback", isLoopback)
-                  .end();
-            }
-          }
-        });
+        into ->
+            links.forEach((node, link) -> {
+              if (!node.equals(nodeView.self()) && (!link.loopback() || isOnThisHost(node))) {
+                into.begin().put("node", node.value()).put("url", link.url());
+                into.put("loopback", link.loopback()).end();
+              }
+            }));
     return Answer.json(json.end().toString());
   }
 

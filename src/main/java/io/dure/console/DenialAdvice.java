@@ -4,6 +4,7 @@ import io.dure.console.AclCommands.Grant;
 import io.dure.console.login.Rights;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.Denial;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -46,17 +47,17 @@ final class DenialAdvice {
   record Suggestion(Purpose purpose, String command) {}
 
   private record Client(String principal, String host) {
-    static Client of(ReportedDenial denial) {
+    static Client of(Denial denial) {
       return new Client(denial.principal(), denial.host());
     }
   }
 
-  private final Map<Client, List<ReportedDenial>> byClient;
+  private final Map<Client, List<Denial>> byClient;
   private final ClusterImage image;
   private final VisitorRights visitor;
   private final BiFunction<String, String, Rights> rightsOf;
   private final Map<String, Acl> denyRules = new HashMap<>();
-  private final Map<ReportedDenial, Purpose> jobs = new HashMap<>();
+  private final Map<Denial, Purpose> jobs = new HashMap<>();
 
   /**
    * @param denials of all brokers, as the requests of one client go to several
@@ -64,7 +65,7 @@ final class DenialAdvice {
    * @param rightsOf returns the permissions of a principal at an address
    */
   DenialAdvice(
-      List<ReportedDenial> denials,
+      List<Denial> denials,
       ClusterImage image,
       VisitorRights visitor,
       BiFunction<String, String, Rights> rightsOf) {
@@ -76,26 +77,26 @@ final class DenialAdvice {
         .acls()
         .forEach(acl -> {
           if (acl.permission() == PermissionType.DENY) {
-            denyRules.put(ReportedDenial.text(acl), acl);
+            denyRules.put(AclCommands.text(acl), acl);
           }
         });
   }
 
   /** Returns the suggestions for a denial; none for a name that cannot be typed safely. */
-  List<Suggestion> suggestions(ReportedDenial denial) {
+  List<Suggestion> suggestions(Denial denial) {
     if (denial.rule().isPresent()) {
       return suggest(
               Purpose.REMOVE_RULE,
               denial
                   .rule()
-                  .flatMap(text -> Optional.ofNullable(denyRules.get(text)))
+                  .flatMap(rule -> Optional.ofNullable(denyRules.get(AclCommands.text(rule))))
                   .flatMap(AclCommands::removing))
           .toList();
     }
     if (denial.operation() == AclOperation.IDEMPOTENT_WRITE) {
       return forProducerId(denial);
     }
-    Stream<Suggestion> exact = suggest(Purpose.EXACT, denial.exactCommand());
+    Stream<Suggestion> exact = suggest(Purpose.EXACT, AclCommands.allowing(denial));
     if (denial.operation() != AclOperation.DESCRIBE) {
       return exact.toList();
     }
@@ -121,11 +122,11 @@ final class DenialAdvice {
    * WRITE on any topic allows a producer id. The topic is one that the producer was denied, or else
    * one that it may describe.
    */
-  private List<Suggestion> forProducerId(ReportedDenial denial) {
+  private List<Suggestion> forProducerId(Denial denial) {
     List<String> denied =
         related(denial)
             .filter(each -> each.type() == ResourceType.TOPIC && job(each) == Purpose.PRODUCE)
-            .map(ReportedDenial::name)
+            .map(Denial::name)
             .distinct()
             .toList();
     List<String> topics = denied.isEmpty() ? describable(denial) : denied;
@@ -146,7 +147,7 @@ final class DenialAdvice {
   }
 
   /** Returns the topics that the client may describe, up to one more than are suggested. */
-  private List<String> describable(ReportedDenial denial) {
+  private List<String> describable(Denial denial) {
     Rights rights = rightsOf.apply(denial.principal(), denial.host());
     return image.topics().stream()
         .filter(topic -> !topic.internal())
@@ -157,7 +158,7 @@ final class DenialAdvice {
   }
 
   /** Returns why the client asked for a topic; EXACT if nothing indicates a job. */
-  private Purpose job(ReportedDenial denial) {
+  private Purpose job(Denial denial) {
     return jobs.computeIfAbsent(
         denial,
         _ ->
@@ -166,7 +167,7 @@ final class DenialAdvice {
                 .orElseGet(() -> usualJob(denial)));
   }
 
-  private static Optional<Purpose> evidence(ReportedDenial denial) {
+  private static Optional<Purpose> evidence(Denial denial) {
     AclOperation operation = denial.operation();
     if (operation == AclOperation.WRITE
         || operation == AclOperation.IDEMPOTENT_WRITE
@@ -178,7 +179,7 @@ final class DenialAdvice {
         : Optional.empty();
   }
 
-  private Purpose usualJob(ReportedDenial denial) {
+  private Purpose usualJob(Denial denial) {
     Rights rights = rightsOf.apply(denial.principal(), denial.host());
     boolean produces = rights.showsOnAny(AclOperation.WRITE, ResourceType.TOPIC);
     boolean consumes =
@@ -191,19 +192,19 @@ final class DenialAdvice {
   }
 
   /** Returns the denials of the same client at about the same time, the nearest first. */
-  private Stream<ReportedDenial> related(ReportedDenial denial) {
+  private Stream<Denial> related(Denial denial) {
     return byClient.getOrDefault(Client.of(denial), List.of()).stream()
         .filter(each -> distanceMs(each, denial) <= RELATED_MS)
         .sorted(Comparator.comparingLong(each -> distanceMs(each, denial)));
   }
 
   /** A client may repeat one request and not the other, so their beginnings count too. */
-  private static long distanceMs(ReportedDenial one, ReportedDenial other) {
+  private static long distanceMs(Denial one, Denial other) {
     return Math.min(
         Math.abs(one.lastMs() - other.lastMs()), Math.abs(one.firstMs() - other.firstMs()));
   }
 
-  private static Stream<Suggestion> grant(ReportedDenial denial, Grant grant, String name) {
+  private static Stream<Suggestion> grant(Denial denial, Grant grant, String name) {
     Purpose purpose =
         switch (grant) {
           case READ, GROUP -> Purpose.CONSUME;

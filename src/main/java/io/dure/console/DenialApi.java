@@ -4,17 +4,19 @@ import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
 import io.dure.console.DenialAdvice.Suggestion;
 import io.dure.console.login.Rights;
+import io.dure.rpc.ConsoleRequest.Denials;
+import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
  * Lists the recent denials of all brokers, with commands that would allow them. Denials of
  * resources that the visitor may not describe are only counted.
  */
-final class DenialApi {
+public final class DenialApi {
   private final NodeView nodeView;
   private final VisitorRights rights;
   private final BiFunction<String, String, Rights> rightsOf;
@@ -30,21 +32,17 @@ final class DenialApi {
 
   /** Lists the denials of all brokers. Brokers that do not respond are left out. */
   Answer list(Query query) {
-    Map<NodeId, List<ReportedDenial>> byNode = new LinkedHashMap<>();
-    for (PeerConsoleReply each : PeerConsoleReply.all(nodeView, "denials?")) {
-      byNode.put(each.node(), ReportedDenial.parse(each.answer()));
-    }
-    List<ReportedDenial> all = byNode.values().stream().flatMap(List::stream).toList();
+    Map<NodeId, Denials.Response> byNode = PeerConsoles.all(nodeView, new Denials());
+    List<Denial> all = byNode.values().stream().flatMap(each -> each.denials().stream()).toList();
     var advice = new DenialAdvice(all, nodeView.image(), rights, rightsOf);
     var json = new JsonWriter().begin();
     json.array(
-        "nodes", into -> byNode.forEach((node, denials) -> write(into, node, denials, advice)));
+        "nodes", into -> byNode.forEach((node, each) -> write(into, node, each.denials(), advice)));
     return Answer.json(json.end().toString());
   }
 
-  private void write(
-      JsonWriter json, NodeId node, List<ReportedDenial> denials, DenialAdvice advice) {
-    List<ReportedDenial> shown =
+  private void write(JsonWriter json, NodeId node, List<Denial> denials, DenialAdvice advice) {
+    List<Denial> shown =
         denials.stream()
             .filter(each -> rights.shows(AclOperation.DESCRIBE, each.type(), each.name()))
             .toList();
@@ -54,8 +52,8 @@ final class DenialApi {
     json.put("hidden", denials.size() - shown.size()).end();
   }
 
-  private static void write(JsonWriter json, ReportedDenial denial, List<Suggestion> suggestions) {
-    denial.begin(json, suggestions.stream().findFirst().map(Suggestion::command));
+  private static void write(JsonWriter json, Denial denial, List<Suggestion> suggestions) {
+    begin(json, denial, suggestions.stream().findFirst().map(Suggestion::command));
     json.array(
         "suggestions",
         into -> {
@@ -66,18 +64,18 @@ final class DenialApi {
     json.end();
   }
 
-  /**
-   * Returns the denials of this broker, the last one first. The console of an earlier release shows
-   * the report as it is, so each has a command.
-   */
-  static String report(NodeView nodeView) {
-    var json = new JsonWriter().beginArray();
-    for (Denial denial : nodeView.denials()) {
-      var reported = ReportedDenial.of(denial);
-      reported
-          .begin(json, denial.rule().map(AclCommands::removing).orElseGet(reported::exactCommand))
-          .end();
-    }
-    return json.endArray().toString();
+  /** Begins the object of a denial; the caller ends it. */
+  public static JsonWriter begin(JsonWriter json, Denial denial, Optional<String> command) {
+    return json.begin()
+        .put("principal", denial.principal())
+        .put("host", denial.host())
+        .put("operation", denial.operation().name())
+        .put("type", denial.type().name())
+        .put("name", denial.name())
+        .put("rule", denial.rule().map(AclCommands::text).orElse(""))
+        .put("command", command.orElse(""))
+        .put("times", denial.times())
+        .put("first", denial.firstMs())
+        .put("last", denial.lastMs());
   }
 }

@@ -15,6 +15,8 @@ import io.dure.metadata.BrokerImage;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.NodeStatus;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -23,10 +25,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
- * Runs the {@link Checkup} from inside this node. The observations are its image, the vitals of all
+ * Runs the {@link Checkup} from inside this node. The observations are its image, the status of all
  * nodes, and an attempt to connect to each address that clients are given. Findings are cached for
  * {@value #KEPT_MS} ms.
  */
@@ -81,75 +82,39 @@ final class Doctor {
 
   private Observations observe(long nowMs) {
     ClusterImage image = nodeView.image();
-    Map<NodeId, Map<String, String>> vitals = new HashMap<>();
-    PeerConsoleReply.all(nodeView, "vitals?")
-        .forEach(each -> vitals.put(each.node(), ConsoleRpcHandler.lines(each.answer())));
+    Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
     long halfWayMs = (nowMs + nodeView.wallMs()) / 2;
     List<Observations.Broker> brokers = new ArrayList<>();
     for (BrokerImage broker : image.brokers()) {
-      brokers.add(observe(broker, vitals.getOrDefault(broker.node(), Map.of()), halfWayMs));
+      brokers.add(observe(broker, Optional.ofNullable(statuses.get(broker.node())), halfWayMs));
     }
     Map<Integer, List<QuotaWait>> waits = new HashMap<>();
-    vitals.forEach((node, told) ->
-        waits.put(
-            node.value(),
-            Stream.of(told.getOrDefault("waits", "").split(" "))
-                .flatMap(text -> QuotaWait.read(text).stream())
-                .toList()));
     Map<Integer, List<MemoryUse>> memory = new HashMap<>();
-    vitals.forEach((node, values) ->
-        memory.put(
-            node.value(),
-            MemoryUse.parseAll(List.of(values.getOrDefault("memory", "").split(" ", -1)))));
+    statuses.forEach((node, status) -> {
+      waits.put(node.value(), status.waits());
+      memory.put(node.value(), status.memory());
+    });
     return new Observations(
         brokers, partitions(image, nowMs), nodeView.quorum().map(Doctor::of), waits, memory, false);
   }
 
-  private Observations.Broker observe(BrokerImage broker, Map<String, String> vitals, long nowMs) {
-    Optional<Observations.Disk> disk =
-        vitals.containsKey("diskTotal")
-            ? Optional.of(
-                new Observations.Disk(
-                    vitals.getOrDefault("data", ""),
-                    number(vitals, "diskTotal").orElse(0L),
-                    number(vitals, "diskUsable").orElse(0L),
-                    Boolean.parseBoolean(vitals.getOrDefault("diskLow", "false"))))
-            : Optional.empty();
+  private static Observations.Broker observe(
+      BrokerImage broker, Optional<NodeStatus> status, long nowMs) {
     return new Observations.Broker(
         broker.node().value(),
         broker.endpoint().toString(),
         broker.live(),
         broker.live() ? knock(broker.endpoint()) : new Reach.NotTried(),
-        disk,
-        number(vitals, "wallMs").map(theirs -> theirs - nowMs),
-        number(vitals, "flushP99Ms").map(Long::doubleValue).filter(ms -> ms >= 0),
-        Stream.of(vitals.getOrDefault("failed", "").split(","))
-            .filter(folder -> !folder.isEmpty())
-            .toList(),
-        Optional.ofNullable(vitals.get("unheard")).map(Doctor::unheard),
-        number(vitals, "certificateLeftMs"),
-        Boolean.parseBoolean(vitals.getOrDefault("open", "false")));
-  }
-
-  /** Parses NODE:MS,NODE:MS,… */
-  private static Map<Integer, Long> unheard(String text) {
-    Map<Integer, Long> unheard = new HashMap<>();
-    for (String each : text.split(",", -1)) {
-      int colon = each.indexOf(':');
-      if (colon > 0) {
-        PeerConsoleReply.read(each.substring(0, colon), Integer::valueOf)
-            .ifPresent(node ->
-                PeerConsoleReply.read(each.substring(colon + 1), Long::valueOf)
-                    .ifPresent(ms -> unheard.put(node, ms)));
-      }
-    }
-    return unheard;
-  }
-
-  private static Optional<Long> number(Map<String, String> vitals, String name) {
-    return Optional.ofNullable(vitals.get(name))
-        .flatMap(value -> PeerConsoleReply.read(value, Double::parseDouble))
-        .map(Double::longValue);
+        status
+            .flatMap(NodeStatus::disk)
+            .map(it ->
+                new Observations.Disk(it.path(), it.totalBytes(), it.usableBytes(), it.low())),
+        status.flatMap(NodeStatus::wallMs).map(theirs -> theirs - nowMs),
+        status.flatMap(NodeStatus::flushP99Ms).map(Math::floor),
+        status.map(NodeStatus::failedReplicas).orElse(List.of()),
+        status.map(NodeStatus::unheard),
+        status.flatMap(NodeStatus::certificateLeftMs),
+        status.filter(NodeStatus::isOpenToAll).isPresent());
   }
 
   private static Reach knock(Endpoint address) {

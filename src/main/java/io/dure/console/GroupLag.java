@@ -1,6 +1,9 @@
 package io.dure.console;
 
 import io.dure.base.NodeId;
+import io.dure.rpc.ConsoleRequest.Backlog;
+import io.dure.rpc.ConsoleRequest.Backlogs;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +24,7 @@ final class GroupLag {
   private static final long KEPT_MS = 4_000;
   private static final int MAX_KEPT = 500;
 
-  /** Most partitions in one question to a leader. */
+  /** Most partitions in one request to a leader. */
   private static final int ASKED_AT_ONCE = 200;
 
   private final NodeView nodeView;
@@ -91,16 +94,17 @@ final class GroupLag {
   /** Returns the group's other partitions, ordered by topic and number. */
   List<Uncommitted> uncommitted(ClusterClient.Group group) {
     long nowMs = nodeView.wallMs();
-    Set<String> committed =
+    Set<TopicPartition> committed =
         of(group).stream()
-            .map(each -> key(each.topic(), each.partition()))
+            .map(each -> new TopicPartition(each.topic(), each.partition()))
             .collect(Collectors.toSet());
     return uncommitted.get(group.id(), nowMs, () -> assigned(group, committed, nowMs)).stream()
-        .filter(each -> !committed.contains(key(each.topic(), each.partition())))
+        .filter(each -> !committed.contains(new TopicPartition(each.topic(), each.partition())))
         .toList();
   }
 
-  private List<Uncommitted> assigned(ClusterClient.Group group, Set<String> except, long nowMs) {
+  private List<Uncommitted> assigned(
+      ClusterClient.Group group, Set<TopicPartition> except, long nowMs) {
     List<ClusterClient.Committed> ends =
         clusterClient.members(group).stream()
             .flatMap(member -> member.partitions().entrySet().stream())
@@ -109,7 +113,9 @@ final class GroupLag {
                     // Beyond the end, the leader reports the end and reads no record.
                     .map(index ->
                         new ClusterClient.Committed(topic.getKey(), index, Long.MAX_VALUE)))
-            .filter(each -> exists(each) && !except.contains(key(each.topic(), each.partition())))
+            .filter(each ->
+                exists(each)
+                    && !except.contains(new TopicPartition(each.topic(), each.partition())))
             .distinct()
             .toList();
     return measure(ends, nowMs).stream()
@@ -127,54 +133,32 @@ final class GroupLag {
         .isPresent();
   }
 
-  private static String key(String topic, int partition) {
-    return topic + " " + partition;
-  }
-
   private List<Lag> measure(List<ClusterClient.Committed> committed, long nowMs) {
     Map<NodeId, List<ClusterClient.Committed>> byLeader = new LinkedHashMap<>();
     for (ClusterClient.Committed each : committed) {
-      ConsoleRpcHandler.leader(nodeView, each.topic(), each.partition())
+      PeerConsoles.leader(nodeView, each.topic(), each.partition())
           .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(each));
     }
-    Map<String, LocalRecordReader.Unread> unread = new HashMap<>();
+    Map<TopicPartition, Backlog> backlogs = new HashMap<>();
     byLeader.forEach((leader, all) -> {
       for (int i = 0; i < all.size(); i += ASKED_AT_ONCE) {
-        List<ClusterClient.Committed> some =
-            all.subList(i, Math.min(all.size(), i + ASKED_AT_ONCE));
-        nodeView.ask(leader, question(some)).ifPresent(answer -> read(answer, unread));
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        all.subList(i, Math.min(all.size(), i + ASKED_AT_ONCE))
+            .forEach(each ->
+                offsets.put(new TopicPartition(each.topic(), each.partition()), each.offset()));
+        nodeView
+            .request(leader, new Backlogs(offsets))
+            .ifPresent(response -> backlogs.putAll(response.backlogs()));
       }
     });
-    return committed.stream().map(each -> lag(each, unread, nowMs)).toList();
-  }
-
-  private static String question(List<ClusterClient.Committed> some) {
-    var at = new ArrayList<String>();
-    some.forEach(each -> at.add(each.topic() + ":" + each.partition() + ":" + each.offset()));
-    return "unread?at=" + String.join(",", at);
-  }
-
-  private static void read(String answer, Map<String, LocalRecordReader.Unread> into) {
-    answer
-        .lines()
-        .forEach(line -> {
-          String[] parts = line.split(" ", -1);
-          if (parts.length == 4) {
-            PeerConsoleReply.read(
-                    line,
-                    _ ->
-                        new LocalRecordReader.Unread(
-                            Long.parseLong(parts[2]), Long.parseLong(parts[3])))
-                .ifPresent(unread -> into.put(parts[0] + " " + parts[1], unread));
-          }
-        });
+    return committed.stream().map(each -> lag(each, backlogs, nowMs)).toList();
   }
 
   private static Lag lag(
-      ClusterClient.Committed each, Map<String, LocalRecordReader.Unread> unread, long nowMs) {
-    Optional<LocalRecordReader.Unread> found =
-        Optional.ofNullable(unread.get(key(each.topic(), each.partition())));
-    long end = found.map(LocalRecordReader.Unread::end).orElse(-1L);
+      ClusterClient.Committed each, Map<TopicPartition, Backlog> backlogs, long nowMs) {
+    var found =
+        Optional.ofNullable(backlogs.get(new TopicPartition(each.topic(), each.partition())));
+    long end = found.map(Backlog::end).orElse(-1L);
     double seconds = -1;
     if (found.isPresent() && end <= each.offset()) {
       seconds = 0;

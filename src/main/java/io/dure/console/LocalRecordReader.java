@@ -1,6 +1,10 @@
 package io.dure.console;
 
 import io.dure.base.PartitionId;
+import io.dure.rpc.ConsoleRequest.Backlog;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.PartitionPage.Ends;
+import io.dure.rpc.PartitionPage.Stretch;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -11,56 +15,14 @@ public interface LocalRecordReader {
   /** Returns the partition's offsets; empty if this node does not lead it. */
   Optional<Ends> ends(PartitionId partition);
 
-  /** The first stored offset, and the offset after the last committed record. */
-  record Ends(long start, long end) {}
-
-  /** Where to start reading. */
-  sealed interface From {
-    record Earliest() implements From {}
-
-    /** This many offsets before the end. */
-    record Last(int records) implements From {}
-
-    record Offset(long offset) implements From {}
-
-    record Time(long timestampMs) implements From {}
-  }
-
-  /**
-   * Returns committed records without transaction markers, fewer than {@code most} if they are
-   * large. Empty if this node does not lead the partition or the offset is out of range.
-   */
-  Optional<Reading> read(PartitionId partition, From from, int most);
-
-  /**
-   * @param next the offset at which to continue
-   */
-  record Reading(Ends ends, long next, List<Message> messages) {
-    public Reading {
-      messages = List.copyOf(messages);
-    }
-  }
-
-  /** A record. Long keys and values are truncated; the sizes are the full ones, -1 for null. */
-  record Message(
-      long offset, long timestampMs, byte[] key, int keySize, byte[] value, int valueSize) {}
-
-  /**
-   * Returns the end of the partition and the timestamp of the first record at or after {@code
-   * offset}, -1 if there is none. Empty if this node does not lead the partition.
-   */
-  Optional<Unread> unread(PartitionId partition, long offset);
-
-  record Unread(long end, long oldestMs) {}
+  /** Returns what remains to be read from an offset on; empty if this node is not the leader. */
+  Optional<Backlog> backlog(PartitionId partition, long offset);
 
   /**
    * Returns the offset at which to start, within the log; empty if this node does not lead the
    * partition.
    */
   Optional<Long> first(PartitionId partition, From from);
-
-  /** Offsets from {@code from} (inclusive) to {@code to} (exclusive). */
-  record Stretch(long from, long to) {}
 
   /**
    * Passes the committed records at one end of a range to {@code reader}, in offset order and

@@ -5,6 +5,8 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.Denial;
+import io.dure.rpc.TypedRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,9 +49,6 @@ public interface NodeView {
 
   /** Returns whether a message from the node arrived within about the last second. */
   boolean reachable(NodeId node);
-
-  /** Returns the live nodes from which no messages arrive here, and for how many milliseconds. */
-  Map<NodeId, Long> unheard();
 
   /** Whether replicas of the topic acknowledge records before they flush them. */
   boolean acknowledgesUnflushed(TopicImage topic);
@@ -114,9 +113,6 @@ public interface NodeView {
    */
   record Throttled(String quota, String client, double seconds) {}
 
-  /** Returns the clients that had to wait lately, as {@link io.dure.base.QuotaWait} reads them. */
-  List<String> waits();
-
   /**
    * Returns the folders of replicas that are out of use because the disk failed. Waits for the
    * event loops.
@@ -132,11 +128,8 @@ public interface NodeView {
    */
   record Disk(String path, long totalBytes, long usableBytes, boolean low) {}
 
-  /**
-   * Asks the console of a node, possibly this one, a question of {@link ConsoleRpcHandler}. Blocks;
-   * empty if there is no answer in time.
-   */
-  Optional<String> ask(NodeId node, String question);
+  /** Sends a request to a node, possibly this one. Blocks; empty without a response in time. */
+  <R> Optional<R> request(NodeId node, TypedRequest<R> request);
 
   /**
    * When this node's certificate ends, in milliseconds since 1970; empty if its port has no TLS.
@@ -145,9 +138,6 @@ public interface NodeView {
 
   /** The shares of this node's heap. */
   List<MemoryUse> memory();
-
-  /** Whether everybody who reaches this node from another machine may do everything. */
-  boolean isOpenToAll();
 
   /** Milliseconds since 1970. */
   long wallMs();

@@ -1,12 +1,17 @@
 package io.dure.console;
 
-import io.dure.console.LocalRecordReader.Stretch;
-import io.dure.console.PartitionPage.Found;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.PartitionPage.Found;
+import io.dure.rpc.PartitionPage.Stretch;
 
 /** The order in which records are shown, which decides from which end partitions are read. */
 enum PageOrder {
   NEWEST_FIRST,
   OLDEST_FIRST;
+
+  static PageOrder of(From from) {
+    return from instanceof From.Latest ? NEWEST_FIRST : OLDEST_FIRST;
+  }
 
   /** Records with a smaller rank are shown first. */
   long rank(long timestampMs) {

@@ -1,11 +1,13 @@
 package io.dure.console;
 
 import io.dure.base.PartitionId;
-import io.dure.console.LocalRecordReader.Ends;
 import io.dure.console.LocalRecordReader.Entry;
 import io.dure.console.LocalRecordReader.Look;
-import io.dure.console.LocalRecordReader.Stretch;
-import io.dure.console.PartitionPage.Found;
+import io.dure.rpc.ConsoleRequest.Records;
+import io.dure.rpc.PartitionPage;
+import io.dure.rpc.PartitionPage.Ends;
+import io.dure.rpc.PartitionPage.Found;
+import io.dure.rpc.PartitionPage.Stretch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -39,15 +41,15 @@ final class PartitionReader {
       LocalRecordReader localRecordReader,
       PartitionId partition,
       Ends ends,
-      RecordQuery query,
+      Records query,
       Stretch left,
       long reachedMs) {
     this.localRecordReader = localRecordReader;
     this.partition = partition;
     this.ends = ends;
-    this.order = query.order();
+    this.order = PageOrder.of(query.from());
     this.limit = query.limit();
-    this.sought = query.sought();
+    this.sought = Optional.of(query.find()).filter(text -> !text.isEmpty()).map(SearchText::new);
     this.size = left.to() - left.from();
     this.left = left;
     this.reachedMs = reachedMs;

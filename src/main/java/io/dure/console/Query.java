@@ -14,9 +14,9 @@ import java.util.Optional;
  *
  * @param visitor who sends it
  */
-record Query(String method, String path, Map<String, String> values, Visitor visitor) {
+public record Query(String method, String path, Map<String, String> values, Visitor visitor) {
   /** The request is invalid. The message says how to ask. */
-  static final class Wrong extends RuntimeException {
+  public static final class Wrong extends RuntimeException {
     Wrong(String message) {
       super(message);
     }
@@ -29,7 +29,7 @@ record Query(String method, String path, Map<String, String> values, Visitor vis
   /**
    * @throws Wrong if the values cannot be decoded
    */
-  static Query of(String method, String path, String query, String body) {
+  public static Query of(String method, String path, String query, String body) {
     Map<String, String> values = new HashMap<>();
     decode(query, values);
     decode(body, values);
@@ -63,11 +63,11 @@ record Query(String method, String path, Map<String, String> values, Visitor vis
   }
 
   /** Encodes a value for a query. */
-  static String encoded(String value) {
+  public static String encoded(String value) {
     return URLEncoder.encode(value, StandardCharsets.UTF_8);
   }
 
-  Optional<String> value(String name) {
+  public Optional<String> value(String name) {
     return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
   }
 
@@ -76,12 +76,12 @@ record Query(String method, String path, Map<String, String> values, Visitor vis
     return Optional.ofNullable(values.get(name));
   }
 
-  String needed(String name) {
+  public String needed(String name) {
     return value(name).orElseThrow(() -> new Wrong("'" + name + "' is missing"));
   }
 
   /** Returns a whole number within bounds (inclusive). */
-  long number(String name, long otherwise, long least, long most) {
+  public long number(String name, long otherwise, long least, long most) {
     Optional<String> given = value(name);
     if (given.isEmpty()) {
       return otherwise;

@@ -2,9 +2,14 @@ package io.dure.console;
 
 import io.dure.base.JsonWriter;
 import io.dure.base.NodeId;
-import io.dure.console.PartitionPage.Found;
-import io.dure.console.RecordQuery.Part;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.ConsoleRequest.Messages;
+import io.dure.rpc.ConsoleRequest.OneRecord;
+import io.dure.rpc.ConsoleRequest.Records;
+import io.dure.rpc.ConsoleRequest.Records.Part;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.PartitionPage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +32,8 @@ final class RecordApi {
 
   /**
    * Returns records of all partitions, or of {@code partition}, merged by time; see {@link
-   * RecordQuery}. In the response, {@code rest} is the value of {@code at} for the next page, and
-   * {@code after} the value for records written since.
+   * RecordParameters}. In the response, {@code rest} is the value of {@code at} for the next page,
+   * and {@code after} the value for records written since.
    */
   Answer page(Query query) {
     return ofTopic(query, this::page);
@@ -54,30 +59,31 @@ final class RecordApi {
                 IntStream.range(0, Math.min(partitions, MAX_PARTITIONS))
                     .mapToObj(Part::all)
                     .toList());
-    RecordQuery asked = RecordQuery.of(query, wanted);
+    Records asked = RecordParameters.records(query, wanted);
     if (asked.parts().size() > MAX_PARTITIONS) {
       throw new Query.Wrong("'at' takes at most " + MAX_PARTITIONS + " partitions");
     }
     return Answer.json(write(topic, asked, ask(asked)));
   }
 
-  private RecordPage ask(RecordQuery asked) {
+  private RecordPage ask(Records asked) {
     Map<NodeId, List<Part>> byLeader = new HashMap<>();
     for (Part part : asked.parts()) {
-      ConsoleRpcHandler.leader(nodeView, asked.topic(), part.partition())
+      PeerConsoles.leader(nodeView, asked.topic(), part.partition())
           .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(part));
     }
-    Map<NodeId, String> questions = new HashMap<>();
-    byLeader.forEach((leader, parts) -> questions.put(leader, asked.question(parts)));
-    List<PartitionPage> told =
-        PeerConsoleReply.each(nodeView, questions).stream()
-            .flatMap(each -> PeerConsoleReply.read(each.answer(), PartitionPage::parse).stream())
-            .flatMap(List::stream)
+    Map<NodeId, Records> requests = new HashMap<>();
+    byLeader.forEach((leader, parts) ->
+        requests.put(
+            leader, new Records(asked.topic(), asked.from(), asked.limit(), asked.find(), parts)));
+    List<PartitionPage> parts =
+        PeerConsoles.each(nodeView, requests).values().stream()
+            .flatMap(response -> response.parts().stream())
             .toList();
-    return RecordPage.of(told, asked.order(), asked.limit());
+    return RecordPage.of(parts, PageOrder.of(asked.from()), asked.limit());
   }
 
-  private String write(TopicImage topic, RecordQuery asked, RecordPage page) {
+  private String write(TopicImage topic, Records asked, RecordPage page) {
     List<PartitionPage> parts = page.parts();
     List<Part> silent =
         asked.parts().stream()
@@ -95,26 +101,23 @@ final class RecordApi {
             .put("deleted", parts.stream().mapToLong(part -> part.ends().start()).sum())
             .put("looked", parts.stream().mapToLong(PartitionPage::size).sum() - left)
             .put("left", left)
-            .put("rest", RecordQuery.at(Stream.concat(silent.stream(), rest).toList()))
-            .put("after", RecordQuery.at(Stream.concat(silent.stream(), after).toList()));
-    page.reachedMs(asked.order()).ifPresent(reachedMs -> json.put("reached", reachedMs));
+            .put("rest", RecordParameters.at(Stream.concat(silent.stream(), rest).toList()))
+            .put("after", RecordParameters.at(Stream.concat(silent.stream(), after).toList()));
+    page.reachedMs(PageOrder.of(asked.from()))
+        .ifPresent(reachedMs -> json.put("reached", reachedMs));
     Map<Boolean, List<Integer>> led =
         silent.stream()
             .map(Part::partition)
             .collect(
                 Collectors.partitioningBy(partition ->
-                    ConsoleRpcHandler.leader(nodeView, topic.name(), partition).isPresent()));
+                    PeerConsoles.leader(nodeView, topic.name(), partition).isPresent()));
     write(json, "leaderless", led.getOrDefault(false, List.of()));
     write(json, "silent", led.getOrDefault(true, List.of()));
     write(
         json,
         "unreadable",
         parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
-    return json.raw(
-            "records",
-            page.records().stream().map(Found::json).collect(Collectors.joining(",", "[", "]")))
-        .end()
-        .toString();
+    return json.raw("records", RecordJson.array(page.records())).end().toString();
   }
 
   private static void write(JsonWriter json, String name, List<Integer> partitions) {
@@ -130,33 +133,47 @@ final class RecordApi {
   }
 
   private Answer one(TopicImage topic, Query query) {
-    int partition = (int) query.number("partition", 0, 0, topic.partitions().size() - 1L);
-    long offset = query.number("offset", 0, 0, Long.MAX_VALUE - 1);
-    String name = "%s-%d".formatted(topic.name(), partition);
+    OneRecord request = RecordParameters.oneRecord(query, partition(topic, query));
+    return requestLeader(request.partition(), request, "did not answer; try again in a moment")
+        .record()
+        .map(record -> Answer.json(record.json()))
+        .orElseGet(() ->
+            Answer.refused(
+                404,
+                "%s has no record with the offset %d: it was deleted or compacted away, or none was written there"
+                    .formatted(name(request.partition()), request.offset())));
+  }
+
+  /** Returns consecutive records of one partition. */
+  Answer messages(Query query) {
+    Messages request =
+        RecordParameters.messages(query, partition(TopicApi.topic(nodeView, query), query));
+    return Answer.json(
+        requestLeader(request.partition(), request, "has nothing to read there, or did not answer")
+            .json());
+  }
+
+  private static TopicPartition partition(TopicImage topic, Query query) {
+    return new TopicPartition(
+        topic.name(), (int) query.number("partition", 0, 0, topic.partitions().size() - 1L));
+  }
+
+  /**
+   * @param failure what the error says about a leader that does not respond
+   */
+  private <R> R requestLeader(TopicPartition partition, ConsoleRequest<R> request, String failure) {
     NodeId leader =
-        ConsoleRpcHandler.leader(nodeView, topic.name(), partition)
-            .orElseThrow(() -> new ClusterClient.Refused(name + " has no leader now"));
-    String answer =
-        nodeView
-            .ask(
-                leader,
-                "record?topic=%s&partition=%d&offset=%d&skip=%d"
-                    .formatted(
-                        Query.encoded(topic.name()),
-                        partition,
-                        offset,
-                        query.number("skip", 0, 0, Integer.MAX_VALUE)))
-            .orElse("");
-    if (answer.isEmpty()) {
-      throw new ClusterClient.Refused(
-          "broker %d, which leads %s, did not answer; try again in a moment"
-              .formatted(leader.value(), name));
-    } else if (answer.equals(ConsoleRpcHandler.GONE)) {
-      return Answer.refused(
-          404,
-          "%s has no record with the offset %d: it was deleted or compacted away, or none was written there"
-              .formatted(name, offset));
-    }
-    return Answer.json(answer);
+        PeerConsoles.leader(nodeView, partition.topic(), partition.partition())
+            .orElseThrow(() -> new ClusterClient.Refused(name(partition) + " has no leader now"));
+    return nodeView
+        .request(leader, request)
+        .orElseThrow(() ->
+            new ClusterClient.Refused(
+                "broker %d, which leads %s, %s"
+                    .formatted(leader.value(), name(partition), failure)));
+  }
+
+  private static String name(TopicPartition partition) {
+    return partition.topic() + "-" + partition.partition();
   }
 }

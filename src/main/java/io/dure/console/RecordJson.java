@@ -3,10 +3,12 @@ package io.dure.console;
 import io.dure.base.JsonWriter;
 import io.dure.console.LocalRecordReader.Entry;
 import io.dure.console.LocalRecordReader.Header;
+import io.dure.rpc.PartitionPage.Found;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Writes a record as JSON. Bytes are Base64: the browser decides whether they are text. Sizes are
@@ -25,7 +27,22 @@ final class RecordJson {
 
   private static final int WHOLE_HEADER_BYTES = 64 << 10;
 
+  private static final int MESSAGE_BYTES = 16 << 10;
+
   private RecordJson() {}
+
+  static String array(List<Found> records) {
+    return records.stream().map(Found::json).collect(Collectors.joining(",", "[", "]"));
+  }
+
+  /** Writes a record for {@code /api/messages}, without headers. */
+  static String message(Entry entry) {
+    var json = new JsonWriter().begin();
+    json.put("offset", entry.offset()).put("time", entry.timestampMs());
+    put(json, "key", entry.key(), 0, MESSAGE_BYTES);
+    put(json, "value", entry.value(), 0, MESSAGE_BYTES);
+    return json.end().toString();
+  }
 
   /**
    * Writes a record for a list, with long fields truncated.

@@ -1,6 +1,7 @@
 package io.dure.console;
 
-import io.dure.console.PartitionPage.Found;
+import io.dure.rpc.PartitionPage;
+import io.dure.rpc.PartitionPage.Found;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +42,7 @@ record RecordPage(List<Found> records, List<PartitionPage> parts) {
         shown.add(head.part());
       }
     }
-    heads.forEach(head -> shown.add(head.part().withFirst(head.index(), order)));
+    heads.forEach(head -> shown.add(head.shown(order)));
     parts.stream().filter(part -> part.found().isEmpty()).forEach(shown::add);
     shown.sort(Comparator.comparingInt(PartitionPage::partition));
     return new RecordPage(records, shown);
@@ -64,6 +65,18 @@ record RecordPage(List<Found> records, List<PartitionPage> parts) {
   private record Head(PartitionPage part, int index) {
     Found found() {
       return part.found().get(index);
+    }
+
+    /** Returns the part up to this record, which belongs to the rest of the range. */
+    PartitionPage shown(PageOrder order) {
+      return new PartitionPage(
+          part.partition(),
+          part.ends(),
+          part.size(),
+          order.beginningWith(found(), part.left()),
+          found().timestampMs(),
+          part.whole(),
+          part.found().subList(0, index));
     }
   }
 }

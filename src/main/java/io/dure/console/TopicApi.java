@@ -6,9 +6,9 @@ import io.dure.console.UserQuotas.Kind;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.ConsoleRequest.Replicas;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -78,7 +78,7 @@ final class TopicApi {
         .end();
   }
 
-  private TopicImage topic(Query query) {
+  static TopicImage topic(NodeView nodeView, Query query) {
     String name = query.needed("topic");
     return nodeView
         .image()
@@ -88,7 +88,7 @@ final class TopicApi {
 
   /** Returns what to offer for one topic. */
   Answer rights(Query query) {
-    String name = topic(query).name();
+    String name = topic(nodeView, query).name();
     return Answer.json(
         new JsonWriter()
             .begin()
@@ -109,7 +109,7 @@ final class TopicApi {
    * its replicas.
    */
   Answer one(Query query) {
-    TopicImage topic = topic(query);
+    TopicImage topic = topic(nodeView, query);
     int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
     var json =
         new JsonWriter()
@@ -120,9 +120,6 @@ final class TopicApi {
             .put("total", topic.partitions().size())
             .put("from", from)
             .put("page", PARTITIONS_A_PAGE);
-    String replicas =
-        "replicas?topic=%s&from=%d&count=%d"
-            .formatted(encoded(topic.name()), from, PARTITIONS_A_PAGE);
     json.array(
         "partitions",
         into ->
@@ -130,13 +127,8 @@ final class TopicApi {
                 .skip(from)
                 .limit(PARTITIONS_A_PAGE)
                 .forEach(each -> write(into, each, nodeView.image())));
-    json.array(
-        "nodes",
-        into -> {
-          for (PeerConsoleReply each : PeerConsoleReply.all(nodeView, replicas)) {
-            into.begin().put("node", each.node().value()).raw("replicas", each.answer()).end();
-          }
-        });
+    PeerConsoles.write(
+        json, "replicas", nodeView, new Replicas(topic.name(), from, PARTITIONS_A_PAGE));
     json.array(
         "settings",
         into -> {
@@ -167,40 +159,9 @@ final class TopicApi {
     json.end();
   }
 
-  /** Returns records of one partition, read by its leader. */
-  Answer messages(Query query) {
-    TopicImage topic = topic(query);
-    int partition = (int) query.number("partition", 0, 0, topic.partitions().size() - 1L);
-    NodeId leader =
-        ConsoleRpcHandler.leader(nodeView, topic.name(), partition)
-            .orElseThrow(() ->
-                new ClusterClient.Refused(
-                    "%s-%d has no leader now".formatted(topic.name(), partition)));
-    String question =
-        "messages?topic=%s&partition=%d&limit=%d&from=%s"
-            .formatted(
-                encoded(topic.name()),
-                partition,
-                query.number("limit", 50, 1, ConsoleRpcHandler.MAX_MESSAGES),
-                encoded(query.value("from").orElse("latest")));
-    String answer =
-        nodeView
-            .ask(leader, question)
-            .filter(each -> !each.isEmpty())
-            .orElseThrow(() ->
-                new ClusterClient.Refused(
-                    "broker %d, which leads %s-%d, has nothing to read there, or did not answer"
-                        .formatted(leader.value(), topic.name(), partition)));
-    return Answer.json(answer);
-  }
-
-  private static String encoded(String text) {
-    return URLEncoder.encode(text, StandardCharsets.UTF_8);
-  }
-
   /** Writes one record. Key and value are text, or Base64 with {@code base64=true}. */
   Answer write(Query query) {
-    TopicImage topic = topic(query);
+    TopicImage topic = topic(nodeView, query);
     Optional<Integer> partition =
         query
             .value("partition")
@@ -255,7 +216,7 @@ final class TopicApi {
 
   /** Deletes a topic. {@code confirm} has to repeat its name. */
   Answer delete(Query query) {
-    TopicImage topic = topic(query);
+    TopicImage topic = topic(nodeView, query);
     if (!topic.name().equals(query.needed("confirm"))) {
       throw new Query.Wrong("'confirm' has to be the topic's name");
     }

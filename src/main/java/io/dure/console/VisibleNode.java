@@ -5,8 +5,9 @@ import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.Denial;
+import io.dure.rpc.TypedRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -59,11 +60,6 @@ final class VisibleNode implements NodeView {
   }
 
   @Override
-  public Map<NodeId, Long> unheard() {
-    return node.unheard();
-  }
-
-  @Override
   public boolean acknowledgesUnflushed(TopicImage topic) {
     return node.acknowledgesUnflushed(topic);
   }
@@ -104,11 +100,6 @@ final class VisibleNode implements NodeView {
   }
 
   @Override
-  public List<String> waits() {
-    return node.waits();
-  }
-
-  @Override
   public List<String> failures() {
     return node.failures();
   }
@@ -119,13 +110,8 @@ final class VisibleNode implements NodeView {
   }
 
   @Override
-  public Optional<String> ask(NodeId other, String question) {
-    return node.ask(other, question);
-  }
-
-  @Override
-  public boolean isOpenToAll() {
-    return node.isOpenToAll();
+  public <R> Optional<R> request(NodeId other, TypedRequest<R> request) {
+    return node.request(other, request);
   }
 
   @Override

@@ -106,10 +106,4 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     @Id(2)
     public record Rejected(String reason) implements Response {}
   }
-
-  /** A text query of another node's console. */
-  @Id(9)
-  record ConsoleQuery(String query) implements PeerRequest<ConsoleQuery.Response> {
-    public record Response(String text) {}
-  }
 }

@@ -2,20 +2,18 @@ package io.dure.server;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
-import io.dure.rpc.PeerRequest.ConsoleQuery;
+import io.dure.console.Console;
+import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.TypedRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Sends questions of this broker's console to the consoles of other brokers, and has their
- * questions answered.
- */
+/** Sends the requests of this broker's console, and passes requests of all consoles to it. */
 final class ConsoleRpcClient {
   private static final Logger log = LoggerFactory.getLogger(ConsoleRpcClient.class);
 
@@ -27,7 +25,7 @@ final class ConsoleRpcClient {
   private volatile Optional<NodeClient> client = Optional.empty();
 
   /**
-   * @param threads run the console's answers, which may block
+   * @param threads run the console's handlers, which may block
    */
   ConsoleRpcClient(Executor threads) {
     this.threads = threads;
@@ -43,40 +41,36 @@ final class ConsoleRpcClient {
     return client;
   }
 
-  /**
-   * Returns the answer; empty if there is none in time, or the broker does not know such questions.
-   * Blocks.
-   */
-  Optional<String> ask(NodeId to, String question) {
-    return client
-        .flatMap(nodes -> nodes.request(to, new ConsoleQuery(question), ANSWER_WITHIN_MS))
-        .map(ConsoleQuery.Response::text);
+  /** Blocks. Empty if there is no response in time, or the broker does not know the request. */
+  <R> Optional<R> request(NodeId to, TypedRequest<R> request) {
+    return client.flatMap(nodes -> nodes.request(to, request, ANSWER_WITHIN_MS));
   }
 
-  void registerWith(RequestHandlers handlers, UnaryOperator<String> console) {
-    handlers.register(
-        ConsoleQuery.class,
-        (request, respond) -> {
-          if (permits.tryAcquire()) {
-            threads.execute(() -> answer(console, request.query(), respond));
-          } else {
-            respond.accept(Optional.empty());
-          }
-        });
+  @SuppressWarnings("unchecked") // the console handles every request with its own response type
+  void registerWith(RequestHandlers handlers, Console console) {
+    for (Class<?> type : ConsoleRequest.class.getPermittedSubclasses()) {
+      handlers.register(
+          (Class<ConsoleRequest<Object>>) type,
+          (request, respond) -> {
+            if (permits.tryAcquire()) {
+              threads.execute(() -> handle(console, request, respond));
+            } else {
+              respond.accept(Optional.empty());
+            }
+          });
+    }
   }
 
-  private void answer(
-      UnaryOperator<String> console,
-      String question,
-      Consumer<Optional<ConsoleQuery.Response>> answer) {
-    Optional<ConsoleQuery.Response> text = Optional.empty();
+  private <R> void handle(
+      Console console, ConsoleRequest<R> request, Consumer<Optional<R>> respond) {
+    Optional<R> response = Optional.empty();
     try {
-      text = Optional.of(new ConsoleQuery.Response(console.apply(question)));
+      response = console.handle(request);
     } catch (RuntimeException e) {
-      log.error("another console's question failed: {}", question, e);
+      log.error("a console's request failed: {}", request, e);
     } finally {
       permits.release();
-      answer.accept(text);
+      respond.accept(response);
     }
   }
 }

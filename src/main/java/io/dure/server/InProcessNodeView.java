@@ -4,12 +4,10 @@ import io.dure.base.Clock;
 import io.dure.base.Latencies;
 import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
-import io.dure.base.QuotaWait;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.broker.telemetry.ClientMetric;
 import io.dure.broker.telemetry.ClientReport;
-import io.dure.console.Denial;
 import io.dure.console.NodeMetrics;
 import io.dure.console.NodeView;
 import io.dure.console.UserQuotas;
@@ -20,6 +18,8 @@ import io.dure.net.PeerLinks;
 import io.dure.net.RequestMetrics;
 import io.dure.net.SocketLoop;
 import io.dure.net.tls.Tls;
+import io.dure.rpc.Denial;
+import io.dure.rpc.TypedRequest;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.EventLoop;
 import io.dure.runtime.metadata.MetadataStatus;
@@ -48,7 +48,6 @@ final class InProcessNodeView implements NodeView {
   private final PeerLinks peers;
   private final ConsoleRpcClient consoleRpc;
   private final File folder;
-  private final List<String> openToAll;
   private final Optional<Tls> tls;
   private final Clock clock;
 
@@ -65,7 +64,6 @@ final class InProcessNodeView implements NodeView {
       PeerLinks peers,
       ConsoleRpcClient consoleRpc,
       File folder,
-      List<String> openToAll,
       Optional<Tls> tls,
       Clock clock) {
     this.tls = tls;
@@ -76,18 +74,7 @@ final class InProcessNodeView implements NodeView {
     this.peers = peers;
     this.consoleRpc = consoleRpc;
     this.folder = folder;
-    this.openToAll = List.copyOf(openToAll);
     this.clock = clock;
-  }
-
-  @Override
-  public boolean isOpenToAll() {
-    return !openToAll.isEmpty();
-  }
-
-  @Override
-  public Optional<Long> certificateEndsMs() {
-    return tls.map(Tls::expiresMs);
   }
 
   @Override
@@ -181,11 +168,6 @@ final class InProcessNodeView implements NodeView {
   @Override
   public boolean reachable(NodeId other) {
     return node.get().filter(here -> here.reachable(other)).isPresent();
-  }
-
-  @Override
-  public Map<NodeId, Long> unheard() {
-    return node.get().map(Node::unheard).orElse(Map.of());
   }
 
   @Override
@@ -304,13 +286,6 @@ final class InProcessNodeView implements NodeView {
         .toList();
   }
 
-  @Override
-  public List<String> waits() {
-    return handlers.get().map(apis -> apis.quotas().recentWaits()).orElse(List.of()).stream()
-        .map(QuotaWait::text)
-        .toList();
-  }
-
   private static Client client(ClientReport report) {
     Map<String, Double> figures = new HashMap<>();
     report.figures().forEach((clientMetric, value) -> figures.put(nameOf(clientMetric), value));
@@ -383,8 +358,13 @@ final class InProcessNodeView implements NodeView {
   }
 
   @Override
-  public Optional<String> ask(NodeId to, String question) {
-    return consoleRpc.ask(to, question);
+  public <R> Optional<R> request(NodeId to, TypedRequest<R> request) {
+    return consoleRpc.request(to, request);
+  }
+
+  @Override
+  public Optional<Long> certificateEndsMs() {
+    return tls.map(Tls::expiresMs);
   }
 
   @Override

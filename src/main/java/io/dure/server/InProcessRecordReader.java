@@ -3,9 +3,11 @@ package io.dure.server;
 import io.dure.base.PartitionId;
 import io.dure.console.LocalRecordReader;
 import io.dure.log.format.BatchRecords;
-import io.dure.log.format.LogRecord;
-import io.dure.log.format.RecordWalk;
 import io.dure.log.segment.LogSlice;
+import io.dure.rpc.ConsoleRequest.Backlog;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.PartitionPage.Ends;
+import io.dure.rpc.PartitionPage.Stretch;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.Isolation;
 import io.dure.runtime.partition.api.Partitions.Locate;
@@ -13,8 +15,6 @@ import io.dure.runtime.partition.api.Partitions.LocateOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome;
 import io.dure.runtime.partition.api.Partitions.ReadRequest;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -25,10 +25,6 @@ import java.util.function.Supplier;
  * threads.
  */
 final class InProcessRecordReader implements LocalRecordReader {
-  private static final int READ_BYTES = 1 << 20;
-  private static final int READS = 8;
-  private static final int SHOWN_BYTES = 16 << 10;
-
   // Positions of attributes and timestamps in a batch header (magic 2).
   private static final int ATTRIBUTES_AT = 21;
   private static final int FIRST_TIME_AT = 27;
@@ -66,38 +62,6 @@ final class InProcessRecordReader implements LocalRecordReader {
   }
 
   @Override
-  public Optional<Reading> read(PartitionId partition, From from, int most) {
-    Optional<Ends> ends = ends(partition);
-    if (ends.isEmpty()) {
-      return Optional.empty();
-    }
-    long next = first(partition, from, ends.get());
-    List<Message> messages = new ArrayList<>();
-    for (int i = 0; i < READS && messages.size() < most && next < ends.get().end(); i++) {
-      Optional<LogSlice> slice = slice(partition, next, READ_BYTES);
-      if (slice.isEmpty() || slice.get().sizeBytes() == 0) {
-        break;
-      }
-      List<Message> some = messages(slice.get(), next, most - messages.size());
-      messages.addAll(some);
-      next =
-          messages.size() == most && !some.isEmpty()
-              ? some.getLast().offset() + 1
-              : slice.get().end();
-    }
-    return Optional.of(new Reading(ends.get(), next, messages));
-  }
-
-  private List<Message> messages(LogSlice slice, long from, int most) {
-    looks.acquireUninterruptibly();
-    try {
-      return RecordWalk.first(bytes(slice), from, most, InProcessRecordReader::message);
-    } finally {
-      looks.release();
-    }
-  }
-
-  @Override
   public Optional<Long> first(PartitionId partition, From from) {
     return ends(partition).map(ends -> first(partition, from, ends));
   }
@@ -118,7 +82,7 @@ final class InProcessRecordReader implements LocalRecordReader {
     long wanted =
         switch (from) {
           case From.Earliest _ -> ends.start();
-          case From.Last last -> ends.end() - last.records();
+          case From.Latest _ -> ends.end();
           case From.Offset offset -> offset.offset();
           case From.Time time ->
               locate(partition, new Locate.AtTime(time.timestampMs(), Isolation.READ_UNCOMMITTED))
@@ -128,34 +92,8 @@ final class InProcessRecordReader implements LocalRecordReader {
     return Math.clamp(wanted, ends.start(), ends.end());
   }
 
-  private static ByteBuffer bytes(LogSlice slice) {
-    ByteBuffer bytes = ByteBuffer.allocate(slice.sizeBytes());
-    slice.file().read(slice.position(), bytes);
-    return bytes.flip();
-  }
-
-  private static Message message(LogRecord record) {
-    return new Message(
-        record.offset(),
-        record.timestampMs(),
-        shown(record.key()),
-        size(record.key()),
-        shown(record.value()),
-        size(record.value()));
-  }
-
-  private static int size(Optional<ByteBuffer> bytes) {
-    return bytes.map(ByteBuffer::remaining).orElse(-1);
-  }
-
-  private static byte[] shown(Optional<ByteBuffer> bytes) {
-    var shown = new byte[Math.min(SHOWN_BYTES, Math.max(0, size(bytes)))];
-    bytes.ifPresent(all -> all.duplicate().get(shown));
-    return shown;
-  }
-
   @Override
-  public Optional<Unread> unread(PartitionId partition, long offset) {
+  public Optional<Backlog> backlog(PartitionId partition, long offset) {
     Optional<Ends> ends = ends(partition);
     if (ends.isEmpty()) {
       return Optional.empty();
@@ -164,8 +102,8 @@ final class InProcessRecordReader implements LocalRecordReader {
     long oldestMs =
         from >= ends.get().end()
             ? -1
-            : slice(partition, from, 1).map(InProcessRecordReader::timeOf).orElse(-1L);
-    return Optional.of(new Unread(ends.get().end(), oldestMs));
+            : firstBatch(partition, from).map(InProcessRecordReader::timeOf).orElse(-1L);
+    return Optional.of(new Backlog(ends.get().end(), oldestMs));
   }
 
   /**
@@ -186,8 +124,8 @@ final class InProcessRecordReader implements LocalRecordReader {
     return waitFor((all, done) -> all.read(partition, request, Runnable::run, done));
   }
 
-  private Optional<LogSlice> slice(PartitionId partition, long from, int maxBytes) {
-    return read(partition, new ReadRequest(from, maxBytes, -1, -1, Isolation.READ_UNCOMMITTED))
+  private Optional<LogSlice> firstBatch(PartitionId partition, long from) {
+    return read(partition, new ReadRequest(from, 1, -1, -1, Isolation.READ_UNCOMMITTED))
         .flatMap(outcome ->
             outcome instanceof ReadOutcome.Found found
                 ? Optional.of(found.slice())

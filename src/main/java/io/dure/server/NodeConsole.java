@@ -44,7 +44,6 @@ final class NodeConsole {
       NodeThreads threads,
       PeerLinks peers,
       ServerListeners listeners,
-      List<String> openToAll,
       Clock clock,
       Supplier<Optional<Node>> node,
       Supplier<Optional<ApiHandlers>> handlers) {
@@ -60,7 +59,6 @@ final class NodeConsole {
             peers,
             rpcClient,
             new File(config.get(Settings.LOG_DIRS)).getAbsoluteFile(),
-            openToAll,
             tls,
             clock);
     console =
@@ -131,7 +129,7 @@ final class NodeConsole {
   /** Connects this console with those of the other brokers. */
   void connect(NodeClient brokers, RequestHandlers handlers) {
     rpcClient.connect(brokers);
-    rpcClient.registerWith(handlers, console::answer);
+    rpcClient.registerWith(handlers, console);
   }
 
   Optional<Double> flushP99Ms() {

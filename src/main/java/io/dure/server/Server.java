@@ -130,15 +130,7 @@ final class Server {
             peerEvents);
     console =
         new NodeConsole(
-            config,
-            identity.node(),
-            threads,
-            peers,
-            listeners,
-            openToAll,
-            clock,
-            () -> node,
-            () -> handlers);
+            config, identity.node(), threads, peers, listeners, clock, () -> node, () -> handlers);
     listeners.bind(threads.sockets(), peers);
     addresses = listeners.addresses(identity.node());
     identity.advertise(addresses.main(), addresses.further());

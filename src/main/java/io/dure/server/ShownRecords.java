@@ -2,10 +2,10 @@ package io.dure.server;
 
 import io.dure.console.LocalRecordReader.Entry;
 import io.dure.console.LocalRecordReader.Header;
-import io.dure.console.LocalRecordReader.Stretch;
 import io.dure.console.LocalRecordReader.Visible;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
+import io.dure.rpc.PartitionPage.Stretch;
 import io.dure.runtime.partition.api.Partitions.ReadOutcome.Found;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;

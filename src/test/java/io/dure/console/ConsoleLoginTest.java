@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Endpoint;
 import io.dure.console.ConsoleSettings.Write;
 import io.dure.console.login.FakeAccounts;
+import io.dure.rpc.Denial;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import java.io.IOException;

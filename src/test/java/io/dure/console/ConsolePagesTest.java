@@ -7,6 +7,7 @@ import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.console.ConsoleSettings.Write;
+import io.dure.console.LocalRecordReader.Entry;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,33 +70,11 @@ class ConsolePagesTest {
           new BrokerRegistered(
               new NodeId(id), new UUID(0, id), new Incarnation(id), at, Optional.empty()));
     }
-    node.unheard = Map.of(new NodeId(other), 9_000L);
+    node.unheard = Map.of(other, 9_000L);
 
     assertThat(get("/api/findings").body())
         .contains("\"code\":\"LINK_ONE_WAY\"", "broker " + other + " sends", "닿지 않습니다(9초째)")
         .doesNotContain("LINK_BROKEN");
-  }
-
-  /** A broker of an earlier release writes numbers in the way of its system's language. */
-  @Test
-  void aNumberThatCannotBeReadCostsNothingElse() throws Exception {
-    int other = node.self().value() + 1;
-    for (int id : List.of(node.self().value(), other)) {
-      node.apply(
-          new BrokerRegistered(
-              new NodeId(id), new UUID(0, id), new Incarnation(id), at, Optional.empty()));
-    }
-    node.topic("orders", 6, 2);
-    IntStream.range(0, 6)
-        .forEach(i -> node.stored.put(FakeNode.partition("orders", i), new TreeMap<>()));
-    node.answering = Set.of(new NodeId(other));
-    node.unheard = Map.of(new NodeId(other), 9_000L);
-    node.told = answer -> answer.replaceAll("(?<=[=: ])(\\d+)", "$1,5");
-
-    assertThat(get("/api/findings").body()).contains("LINK_ONE_WAY");
-    assertThat(get("/api/records?topic=orders").body()).contains("\"silent\":[1,3,5]");
-    assertThat(get("/api/group?group=billing").statusCode()).isEqualTo(200);
-    assertThat(get("/api/moves").statusCode()).isEqualTo(200);
   }
 
   private HttpResponse<String> get(String path) throws Exception {
@@ -207,12 +187,12 @@ class ConsolePagesTest {
             new Endpoint("broker-3.example", 9092),
             Optional.empty()));
 
-    node.told = _ -> console.answer("console?");
+    node.otherConsole = Optional.of(console);
     assertThat(get("/api/consoles").body())
         .isEqualTo("{\"consoles\":[{\"node\":2,\"url\":\"http://" + at + "\",\"loopback\":true}]}");
 
     try (var other = new Console(node, node, node)) {
-      node.told = _ -> other.answer("console?");
+      node.otherConsole = Optional.of(other);
       assertThat(get("/api/consoles").body()).isEqualTo("{\"consoles\":[]}");
 
       var everywhere = new Endpoint("0.0.0.0", 0);
@@ -356,9 +336,16 @@ class ConsolePagesTest {
     node.brokers(1);
     node.topic("orders", 2, 1);
 
+    var value = ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8));
+    var entry =
+        new Entry(
+            99, 5, Optional.empty(), Optional.of(value), List.of(), LocalRecordReader.Visible.YES);
+    node.stored.put(FakeNode.partition("orders", 1), new TreeMap<>(Map.of(99L, entry)));
+
     assertThat(get("/api/messages?topic=orders&partition=1").body())
-        .contains("\"offset\":99")
-        .contains("\"keySize\":-1,\"valueSize\":5,\"value\":\"aGVsbG8=\"");
+        .isEqualTo(
+            "{\"start\":99,\"end\":100,\"next\":100,\"messages\":[{\"offset\":99,\"time\":5,"
+                + "\"keySize\":-1,\"valueSize\":5,\"value\":\"aGVsbG8=\"}]}");
     assertThat(get("/api/messages?topic=orders&partition=2").statusCode()).isEqualTo(400);
     assertThat(get("/api/messages?topic=nothing").statusCode()).isEqualTo(409);
     assertThat(

@@ -15,6 +15,7 @@ import io.dure.base.NodeId;
 import io.dure.console.login.FakeAccounts;
 import io.dure.console.login.Visitor;
 import io.dure.metadata.MetadataRecord.AclCreated;
+import io.dure.rpc.Denial;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.PermissionType;
@@ -135,15 +136,5 @@ class DenialApiTest {
     accounts.allow("ann", DESCRIBE, TOPIC, "orders");
     assertThat(list("ann"))
         .contains("./dure acl remove app read topic 'ord*' --deny --from 10.0.0.7");
-  }
-
-  @Test
-  void reportOfAnotherBrokerIsParsedAsItWasWritten() {
-    deny(READ, GROUP, "\"},{\\ \n\t\u001b\u2028두레\ud800", 1_000);
-
-    assertThat(ReportedDenial.parse(DenialApi.report(node)))
-        .containsExactly(ReportedDenial.of(node.denials.getFirst()));
-    assertThat(ReportedDenial.parse(DenialApi.report(node).replace("READ", "NEWER"))).isEmpty();
-    assertThat(ReportedDenial.parse("[{\"name\":")).isEmpty();
   }
 }

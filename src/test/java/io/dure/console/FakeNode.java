@@ -19,6 +19,16 @@ import io.dure.metadata.MetadataRecord.PartitionCreated;
 import io.dure.metadata.MetadataRecord.TopicCreated;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
+import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.ConsoleRequest.Backlog;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.Denial;
+import io.dure.rpc.NodeStatus;
+import io.dure.rpc.PartitionPage.Ends;
+import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.rpc.RequestCodec;
+import io.dure.rpc.TypedRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,14 +41,13 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** A node for the console's tests, with a hand-made image and fixed answers. */
 final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   static final NodeId SELF = new NodeId(1);
 
   volatile ClusterImage image = ClusterImage.EMPTY;
-  volatile Map<NodeId, Long> unheard = Map.of();
+  volatile Map<Integer, Long> unheard = Map.of();
   volatile List<String> waitsFor = List.of();
   volatile long wallMs = 1_000_000;
   volatile Optional<Long> certificateEndsMs = Optional.empty();
@@ -48,14 +57,16 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   volatile int plannedMoves = 1;
   volatile List<Denial> denials = List.of();
 
-  /** Records by partition and offset. Reads of other partitions return the same single record. */
+  /**
+   * Records by partition and offset. Other partitions have the offsets 0 to 99 and cannot be read.
+   */
   final Map<PartitionId, TreeMap<Long, Entry>> stored = new ConcurrentHashMap<>();
 
   /** Other nodes that answer questions. */
   volatile Set<NodeId> answering = Set.of();
 
-  /** What becomes of the answers of other nodes on their way. */
-  volatile UnaryOperator<String> told = UnaryOperator.identity();
+  /** The console of the other nodes, if they do not share this node's state. */
+  volatile Optional<Console> otherConsole = Optional.empty();
 
   private final ConsoleRpcHandler consoleRpcHandler =
       new ConsoleRpcHandler(this, this, new History(this));
@@ -128,16 +139,6 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   // ---- NodeView
 
   @Override
-  public boolean isOpenToAll() {
-    return false;
-  }
-
-  @Override
-  public Optional<Long> certificateEndsMs() {
-    return certificateEndsMs;
-  }
-
-  @Override
   public NodeId self() {
     return SELF;
   }
@@ -161,11 +162,6 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   @Override
   public boolean reachable(NodeId node) {
     return true;
-  }
-
-  @Override
-  public Map<NodeId, Long> unheard() {
-    return unheard;
   }
 
   @Override
@@ -237,11 +233,6 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   }
 
   @Override
-  public List<String> waits() {
-    return List.of();
-  }
-
-  @Override
   public List<String> failures() {
     return List.of();
   }
@@ -251,14 +242,40 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
     return new Disk("/data", 1_000, 600, false);
   }
 
+  /** Requests and responses are encoded and decoded, as between nodes. */
   @Override
-  public Optional<String> ask(NodeId node, String question) {
-    if (node.equals(SELF)) {
-      return Optional.of(consoleRpcHandler.answer(question));
+  @SuppressWarnings("unchecked") // decoding returns the type that was encoded
+  public <R> Optional<R> request(NodeId node, TypedRequest<R> request) {
+    if (!node.equals(SELF) && !answering.contains(node)) {
+      return Optional.empty();
     }
-    return answering.contains(node)
-        ? Optional.of(told.apply(consoleRpcHandler.answer(question)))
-        : Optional.empty();
+    if (request instanceof DescribeNode) {
+      return Optional.of((R) status());
+    }
+    var received = (ConsoleRequest<R>) RequestCodec.decode(RequestCodec.encode(request));
+    return otherConsole
+        .filter(_ -> !node.equals(SELF))
+        .map(console -> console.handle(received))
+        .orElseGet(() -> consoleRpcHandler.handle(received))
+        .map(it -> RequestCodec.decodeResponse(request, RequestCodec.encodeResponse(request, it)));
+  }
+
+  private NodeStatus status() {
+    return new NodeStatus(
+        unheard,
+        List.of(),
+        List.of(),
+        memory().stream().map(NodeStatus.Share::of).toList(),
+        Optional.of(wallMs),
+        Optional.of(new NodeStatus.Disk("/data", 1_000, 600, false)),
+        List.of(),
+        Optional.empty(),
+        certificateEndsMs.map(endsMs -> endsMs - wallMs));
+  }
+
+  @Override
+  public Optional<Long> certificateEndsMs() {
+    return certificateEndsMs;
   }
 
   @Override
@@ -336,16 +353,6 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   }
 
   @Override
-  public Optional<LocalRecordReader.Reading> read(PartitionId partition, From from, int most) {
-    byte[] value = "hello".getBytes(StandardCharsets.UTF_8);
-    return Optional.of(
-        new LocalRecordReader.Reading(
-            new Ends(0, 100),
-            100,
-            List.of(new Message(99, 5, new byte[0], -1, value, value.length))));
-  }
-
-  @Override
   public Optional<Long> first(PartitionId partition, From from) {
     return ends(partition)
         .map(ends ->
@@ -357,7 +364,8 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
                       .findFirst()
                       .map(Entry::offset)
                       .orElse(ends.end());
-              case From.Earliest _, From.Last _ -> ends.start();
+              case From.Earliest _ -> ends.start();
+              case From.Latest _ -> ends.end();
             });
   }
 
@@ -378,7 +386,7 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   }
 
   @Override
-  public Optional<Unread> unread(PartitionId partition, long from) {
-    return Optional.of(new Unread(100, wallMs - 30_000));
+  public Optional<Backlog> backlog(PartitionId partition, long from) {
+    return Optional.of(new Backlog(100, wallMs - 30_000));
   }
 }

@@ -41,6 +41,37 @@ class RecordApiTest {
     deleteAll();
   }
 
+  @Test
+  void messagesAreConsecutiveRecordsWithTheOffsetToContinueAt() {
+    for (long offset = 0; offset < 40; offset += 2) {
+      store(1, offset, 1_000 + offset, offset == 38 ? "x".repeat(20_000) : "v");
+    }
+
+    assertThat(messages("offset:5", 4)).contains("\"start\":0,\"end\":39,\"next\":13,");
+    assertThat(messageOffsets("offset:5", 4)).containsExactly(6L, 8L, 10L, 12L);
+    assertThat(messageOffsets("earliest", 2)).containsExactly(0L, 2L);
+    assertThat(messageOffsets("time:1035", 50)).containsExactly(36L, 38L);
+    assertThat(messageOffsets("latest", 5)).containsExactly(34L, 36L, 38L);
+    assertThat(messages("offset:99", 5)).contains("\"next\":39,\"messages\":[]");
+    String truncated = Base64.getEncoder().encodeToString(utf8("x".repeat(16 << 10)).array());
+    assertThat(messages("latest", 1))
+        .endsWith("\"valueSize\":20000,\"value\":\"" + truncated + "\"}]}");
+  }
+
+  private String messages(String from, int limit) {
+    var values = Map.of("topic", "orders", "partition", "1", "from", from, "limit", "" + limit);
+    Answer answer = api.messages(new Query("GET", "/api/messages", values));
+    return new String(answer.body(), StandardCharsets.UTF_8);
+  }
+
+  private List<Long> messageOffsets(String from, int limit) {
+    return Pattern.compile("\"offset\":(\\d+)")
+        .matcher(messages(from, limit))
+        .results()
+        .map(each -> Long.valueOf(each.group(1)))
+        .toList();
+  }
+
   private void deleteAll() {
     for (int p = 0; p < PARTITIONS; p++) {
       node.stored.put(FakeNode.partition("orders", p), new TreeMap<>());

@@ -2,10 +2,7 @@ package io.dure.log.format;
 
 import io.dure.log.format.BatchRecords.Extent;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * Passes the records of whole batches to a reader one by one, so that memory use stays small
@@ -28,37 +25,6 @@ public final class RecordWalk {
   }
 
   private RecordWalk() {}
-
-  /**
-   * The first {@code most} records at or after {@code from}, without those that cannot be unpacked
-   * and without transaction markers.
-   *
-   * @param shown makes of a record what is kept of it, as the records may be large
-   */
-  public static <T> List<T> first(
-      ByteBuffer batches, long from, int most, Function<LogRecord, T> shown) {
-    List<T> records = new ArrayList<>();
-    walk(
-        batches,
-        from,
-        Extent.WHOLE_RECORDS,
-        false,
-        new Reader() {
-          @Override
-          public boolean record(LogRecord record) {
-            if (record.offset() >= from) {
-              records.add(shown.apply(record));
-            }
-            return records.size() < most;
-          }
-
-          @Override
-          public boolean unreadable(long unreadFrom, long unreadTo) {
-            return true;
-          }
-        });
-    return records;
-  }
 
   /**
    * Starts with the first record of the batch that holds {@code from}, not with {@code from}

@@ -63,7 +63,6 @@ class RecordWalkTest {
     RecordWalk.walk(stored, 0, all);
 
     assertThat(shown).containsExactly("a", "unreadable 1 to 3", "b");
-    assertThat(RecordWalk.first(stored, 0, 5, LogRecord::offset)).containsExactly(0L, 3L);
   }
 
   @Test

@@ -1,4 +1,4 @@
-package io.dure.console;
+package io.dure.compat;
 
 import io.dure.base.JsonWriter;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.dure.console;
+package io.dure.rpc;
 
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param principal in Kafka's notation
  * @param host the client's IP address
- * @param rule the access list that denies it; empty if none allows it
+ * @param rule the ACL that denies it; empty if none allows it
  * @param times how often since {@code firstMs}
  * @param firstMs milliseconds since 1970, as {@code lastMs}
  */

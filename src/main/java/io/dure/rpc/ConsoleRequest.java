@@ -1,0 +1,133 @@
+package io.dure.rpc;
+
+import io.dure.codec.Id;
+import io.dure.rpc.PartitionPage.Stretch;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The requests between consoles, with which each console shows the whole cluster. A node reports
+ * only its own state, and no request changes anything. Their ids are from 200.
+ */
+public sealed interface ConsoleRequest<R> extends TypedRequest<R> {
+  /** JSON that the requesting console passes to the browser without reading it. */
+  record Rendered(String json) {}
+
+  record TopicPartition(String topic, int partition) {}
+
+  /** Where to start reading a partition. */
+  sealed interface From {
+    @Id(1)
+    record Earliest() implements From {}
+
+    /** At the end, so that the newest records are read. */
+    @Id(2)
+    record Latest() implements From {}
+
+    @Id(3)
+    record Offset(long offset) implements From {}
+
+    @Id(4)
+    record Time(long timestampMs) implements From {}
+  }
+
+  /** Requests the samples of the node's metrics after {@code sinceMs} (exclusive). */
+  @Id(200)
+  record MetricsHistory(long sinceMs) implements ConsoleRequest<Rendered> {}
+
+  /** Requests the state of the node's replicas of {@code count} partitions of a topic. */
+  @Id(201)
+  record Replicas(String topic, int from, int count) implements ConsoleRequest<Rendered> {}
+
+  /** Requests the clients that push metrics to the node, and have {@code filter} in their id. */
+  @Id(202)
+  record Clients(String filter) implements ConsoleRequest<Rendered> {}
+
+  /** Requests consecutive records from a partition's leader, oldest first. */
+  @Id(203)
+  record Messages(TopicPartition partition, From from, int limit)
+      implements ConsoleRequest<Rendered> {}
+
+  /**
+   * Requests a leader's share of a page of records: newest first from {@link From.Latest},
+   * otherwise oldest first.
+   *
+   * @param find the text that the key, the value or a header must contain; empty for all records
+   */
+  @Id(204)
+  record Records(String topic, From from, int limit, String find, List<Part> parts)
+      implements ConsoleRequest<Records.Response> {
+    /** Partitions that the node cannot read now are omitted. */
+    public record Response(List<PartitionPage> parts) {}
+
+    /**
+     * The request for one partition.
+     *
+     * @param left the range to read, without an end if {@code to} is {@link #OPEN}; empty if {@code
+     *     from} decides
+     * @param reachedMs timestamp of the last record that was read before, or {@link
+     *     PartitionPage#NOWHERE}
+     */
+    public record Part(int partition, Optional<Stretch> left, long reachedMs) {
+      public static final long OPEN = Long.MAX_VALUE;
+
+      public static Part all(int partition) {
+        return new Part(partition, Optional.empty(), PartitionPage.NOWHERE);
+      }
+
+      /** The range that a page left. */
+      public static Part rest(PartitionPage part) {
+        return new Part(part.partition(), Optional.of(part.left()), part.reachedMs());
+      }
+
+      /** The records written after a page. */
+      public static Part after(PartitionPage part) {
+        var open = new Stretch(part.ends().end(), OPEN);
+        return new Part(part.partition(), Optional.of(open), PartitionPage.NOWHERE);
+      }
+    }
+  }
+
+  /** Requests one record from its leader, without the first {@code skip} bytes of key and value. */
+  @Id(205)
+  record OneRecord(TopicPartition partition, long offset, int skip)
+      implements ConsoleRequest<OneRecord.Response> {
+    /** Empty if the partition has no record at the offset. */
+    public record Response(Optional<Rendered> record) {}
+  }
+
+  /** Requests from a leader what remains to be read from these offsets on. */
+  @Id(206)
+  record Backlogs(Map<TopicPartition, Long> offsets) implements ConsoleRequest<Backlogs.Response> {
+    /** Partitions that the node does not lead are omitted. */
+    public record Response(Map<TopicPartition, Backlog> backlogs) {}
+  }
+
+  /**
+   * @param end the offset after the last committed record
+   * @param oldestMs the timestamp of the first record to be read; -1 if there is none
+   */
+  record Backlog(long end, long oldestMs) {}
+
+  /** Requests the sizes of the node's replicas of these partitions. */
+  @Id(207)
+  record Sizes(List<TopicPartition> partitions) implements ConsoleRequest<Sizes.Response> {
+    public record Response(Map<TopicPartition, Long> bytes) {}
+  }
+
+  /** Requests the operations that the node has denied recently, the last one first. */
+  @Id(208)
+  record Denials() implements ConsoleRequest<Denials.Response> {
+    public record Response(List<Denial> denials) {}
+  }
+
+  /** Requests the address of the node's pages. The response is empty if it serves none. */
+  @Id(209)
+  record Link() implements ConsoleRequest<Link.Response> {
+    /**
+     * @param loopback whether only the node's own machine can reach the URL
+     */
+    public record Response(String url, boolean loopback) {}
+  }
+}
