@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,6 +72,7 @@ class DocsTest {
       Pattern.compile("((?:src|docs|sabotage|acceptance|bench|scripts|\\.ci)/[\\w./-]*)");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
+  private static final Pattern PACKAGE = Pattern.compile("\\Apackage ([\\w.]+);");
   private static final Pattern TYPE =
       Pattern.compile(
           "(?m)^(?! *(?:\\*|//))[^\"\\n]*?\\b(?:class|interface|enum|record) ([A-Z]\\w*)");
@@ -87,6 +89,8 @@ class DocsTest {
           + text(files("bench", ""))
           + text(files("acceptance", ""))
           + text(files("src/test/java/io/dure/sim", ".java"));
+
+  private static final String MAIN_AND_TOOLS = MAIN + TOOLS;
 
   /** The text that declares each class, by its full name; nested ones by that of their file. */
   private static final Map<String, String> CLASSES = classes();
@@ -263,7 +267,7 @@ class DocsTest {
           .ifPresent(problem -> wrong.add(command.has(problem + ": " + command.text().trim())));
     }
     for (Word option : page.spans(Pattern.compile("(--?[a-zA-Z][\\w-]*)(?:[ =].*)?"))) {
-      if (!isOptionOfAny(DURE, option.text()) && !isWord(option.text(), MAIN + TOOLS)) {
+      if (!isOptionOfAny(DURE, option.text()) && !isWord(option.text(), MAIN_AND_TOOLS)) {
         wrong.add(option.isNo("option"));
       }
     }
@@ -324,8 +328,15 @@ class DocsTest {
   }
 
   private static boolean isWord(String word, String text) {
+    // The pattern begins with the word, so that the search skips through megabytes of sources.
+    Matcher found = Pattern.compile(Pattern.quote(word) + "(?![\\w-])").matcher(text);
     return OTHERS.contains(word)
-        || Pattern.compile("(?<![\\w-])" + Pattern.quote(word) + "(?![\\w-])").matcher(text).find();
+        || found.results().anyMatch(each -> each.start() == 0 || !isInWord(text, each.start() - 1));
+  }
+
+  private static boolean isInWord(String text, int index) {
+    char c = text.charAt(index);
+    return Character.isLetterOrDigit(c) || c == '_' || c == '-';
   }
 
   private static CommandLine dure() {
@@ -344,7 +355,7 @@ class DocsTest {
   private static List<String> wrongSettings(Page page) {
     return page.spans(SETTING).stream()
         .filter(word -> !FILE_NAME.matcher(word.text()).matches())
-        .filter(word -> !(MAIN + TOOLS).contains('"' + word.text() + '"'))
+        .filter(word -> !MAIN_AND_TOOLS.contains('"' + word.text() + '"'))
         .filter(word -> !DECLARED.contains(word.text()) && !isPackage(word.text()))
         .map(word -> word.isNo("setting"))
         .toList();
@@ -409,7 +420,7 @@ class DocsTest {
       for (Path file : files(root, ".java")) {
         String text = text(List.of(file));
         String top = file.getFileName().toString().replace(".java", "");
-        String in = text.replaceFirst("(?s).*?^package ([\\w.]+);.*|.*", "$1");
+        String in = PACKAGE.matcher(text).results().findFirst().map(m -> m.group(1)).orElse("");
         TYPE.matcher(text)
             .results()
             .map(found -> found.group(1))

@@ -6,6 +6,7 @@ import static io.dure.balance.Clusters.leads;
 import static io.dure.balance.Clusters.spread;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -14,11 +15,12 @@ import java.util.Random;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties that every plan must have, checked on many random clusters. */
 class PlannerPropertiesTest {
-  private static final int SEEDS = Integer.getInteger("balance.seeds", 300);
+  private static final int SEEDS = Integer.getInteger("balance.seeds", Seeds.scaled(300));
   private static final int ALL = Integer.MAX_VALUE;
 
   /** A balanced cluster after a random change. */
@@ -392,6 +394,7 @@ class PlannerPropertiesTest {
 
   /** The time that a plan takes is printed but not checked, as the machine may be busy. */
   @Test
+  @Tag("soak")
   void hundredsOfBrokersAndAHundredThousandPartitionsArePlanned() {
     Layout even = dealt(34 * 300, 300);
     Layout joined = Clusters.plus(even, Clusters.broker(301, BrokerDuty.OPEN));

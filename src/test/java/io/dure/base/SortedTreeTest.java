@@ -2,6 +2,7 @@ package io.dure.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SortedTreeTest {
   @Test
   void behavesAsASortedMapAndOldVersionsStay() {
-    for (long seed = 0; seed < 50; seed++) {
+    for (long seed = 0; seed < Seeds.scaled(50); seed++) {
       Random random = new Random(seed);
       TreeMap<Integer, Integer> model = new TreeMap<>();
       SortedTree<Integer, Integer> tree = SortedTree.empty(Comparator.naturalOrder());

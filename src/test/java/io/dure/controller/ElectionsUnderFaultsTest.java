@@ -2,11 +2,12 @@ package io.dure.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /** Elections never lose committed records, and they end, whatever the schedule and the faults. */
 class ElectionsUnderFaultsTest {
-  private static final int SEEDS = Integer.getInteger("elections.seeds", 300);
+  private static final int SEEDS = Integer.getInteger("elections.seeds", Seeds.scaled(300));
 
   @Test
   void leadersHoldWhatWasCommittedAndThePreferredOneLeadsInTheEnd() {

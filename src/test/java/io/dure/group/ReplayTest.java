@@ -3,6 +3,7 @@ package io.dure.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.TopicId;
+import io.dure.sim.Seeds;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ class ReplayTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("group.seeds", 40));
+    return LongStream.range(0, Long.getLong("group.seeds", Seeds.scaled(40)));
   }
 
   private void collect() {

@@ -29,6 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that replicas and leaders stay balanced without manual moves while brokers join, leave and
  * die under load.
  */
+@Tag("soak")
 class BalancingIT {
   private static final String TOPIC = "orders";
   private static final int PARTITIONS = 60;

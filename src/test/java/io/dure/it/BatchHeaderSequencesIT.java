@@ -28,6 +28,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * scrub is off, so that only reads and recovery can find the change.
  */
 @Timeout(180)
+@Tag("soak")
 class BatchHeaderSequencesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int LENGTH_AT = 8;

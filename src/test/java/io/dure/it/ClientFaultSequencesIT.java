@@ -39,6 +39,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Fault sequences that need no damaged disk, on broker processes with unmodified Java clients. */
 @Timeout(420)
+@Tag("soak")
 class ClientFaultSequencesIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 

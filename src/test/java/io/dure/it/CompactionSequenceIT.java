@@ -23,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * serves the same committed records as the others: after it was offline, and after its directory
  * was restored from that time.
  */
+@Tag("soak")
 class CompactionSequenceIT {
   private static final TopicPartition PARTITION = new TopicPartition("t", 0);
   private static final long DELETE_RETENTION_MS = 200;

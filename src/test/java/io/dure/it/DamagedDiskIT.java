@@ -23,6 +23,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * what it lacks by itself.
  */
 @Timeout(240)
+@Tag("soak")
 class DamagedDiskIT {
   /** Time limit until every replica is complete, while all nodes run. */
   private static final Duration WHOLE_WITHIN = Duration.ofSeconds(30);

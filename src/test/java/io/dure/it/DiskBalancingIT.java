@@ -22,10 +22,12 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that large partitions on one broker's disk are spread over the cluster. */
+@Tag("soak")
 class DiskBalancingIT {
   private static final String TOPIC = "photos";
   private static final int PARTITIONS = 12;

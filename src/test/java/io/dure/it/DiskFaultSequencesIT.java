@@ -26,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * worst restart order: the damaged broker and a stale one start before the intact one.
  */
 @Timeout(300)
+@Tag("soak")
 class DiskFaultSequencesIT {
   /** The wait for a missing replica would hide the loss that these sequences provoke. */
   private static final String NO_WAIT = "unclean.restart.wait.ms=0";

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,28 +42,21 @@ class OperatorCorpusIT {
   /** The certificate names only localhost, so it does not match any container's name. */
   @BeforeAll
   static void createStores() throws Exception {
-    authority = CertificateAuthority.create(secrets, "ca");
-    String pem = Files.readString(authority.issue("broker", 30));
+    authority = CertificateAuthority.createWithKeytool(secrets, "ca");
+    KeyStore.PrivateKeyEntry broker = authority.issue("broker", 30);
+    String pem = Files.readString(authority.file("broker"));
     int certificate = pem.indexOf("-----BEGIN CERTIFICATE");
     Files.writeString(secrets.resolve("keystore.key"), pem.substring(0, certificate));
     Files.writeString(secrets.resolve("keystore.pem"), pem.substring(certificate));
     Files.copy(authority.certificate(), secrets.resolve("truststore.pem"));
 
-    char[] issuing = "secret".toCharArray();
-    KeyStore all = KeyStore.getInstance(secrets.resolve("ca/all.p12").toFile(), issuing);
-    String alias =
-        Collections.list(all.aliases()).stream()
-            .filter(each -> each.startsWith("broker"))
-            .findFirst()
-            .orElseThrow();
     char[] password = "store-secret".toCharArray();
     KeyStore keys = KeyStore.getInstance("JKS");
     keys.load(null, null);
-    keys.setKeyEntry(
-        "broker", all.getKey(alias, issuing), password, all.getCertificateChain(alias));
+    keys.setKeyEntry("broker", broker.getPrivateKey(), password, broker.getCertificateChain());
     KeyStore trust = KeyStore.getInstance("JKS");
     trust.load(null, null);
-    trust.setCertificateEntry("ca", all.getCertificate("authority"));
+    trust.setCertificateEntry("ca", broker.getCertificateChain()[1]);
     try (OutputStream keyFile = Files.newOutputStream(secrets.resolve("keystore.jks"));
         OutputStream trustFile = Files.newOutputStream(secrets.resolve("truststore.jks"))) {
       keys.store(keyFile, password);

@@ -18,10 +18,12 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and passwords of a secure cluster change while clients write, read and come new. */
+@Tag("soak")
 class RollingSecurityIT {
   private static final int PARTITIONS = 3;
   private static final int PAUSE_MS = 10;

@@ -28,10 +28,12 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster whose brokers and clients use TLS, and one that changes to it while it runs. */
+@Tag("soak")
 class TlsIT {
   private static final String TOPIC = "orders";
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -42,10 +44,10 @@ class TlsIT {
 
   @BeforeAll
   static void issue() throws Exception {
-    ours = CertificateAuthority.create(certificates, "ours");
+    ours = CertificateAuthority.createWithKeytool(certificates, "ours");
     ours.issue("broker", 30);
     ours.issue("client", 30);
-    others = CertificateAuthority.create(certificates, "others");
+    others = CertificateAuthority.createWithKeytool(certificates, "others");
     others.issue("stranger", 30);
   }
 

@@ -2,6 +2,7 @@ package io.dure.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.sim.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares {@link AclSet} with a list that is searched from end to end. */
 class AclSetTest {
-  private static final int SEEDS = 60;
+  private static final int SEEDS = Seeds.scaled(60);
 
   @Test
   void hasWhatWasAddedAndNotRemovedAndEarlierSetsStay() {

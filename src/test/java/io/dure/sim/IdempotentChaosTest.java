@@ -165,6 +165,6 @@ class IdempotentChaosTest {
 
   static LongStream seeds() {
     long first = Long.getLong("chaos.first", 1);
-    return LongStream.range(first, first + Integer.getInteger("chaos.seeds", 10));
+    return LongStream.range(first, first + Integer.getInteger("chaos.seeds", Seeds.scaled(10)));
   }
 }

@@ -209,6 +209,6 @@ class NodeChaosTest {
 
   static LongStream seeds() {
     long first = Long.getLong("chaos.first", 1);
-    return LongStream.range(first, first + Integer.getInteger("chaos.seeds", 20));
+    return LongStream.range(first, first + Integer.getInteger("chaos.seeds", Seeds.scaled(20)));
   }
 }

@@ -7,7 +7,20 @@ import java.util.stream.LongStream;
  * one.
  */
 public final class Seeds {
+  /** The value of {@code sim.seeds} in {@code ./dev soak}. */
+  private static final int SOAK_SEEDS = 250;
+
   private Seeds() {}
+
+  /**
+   * Scales the number of a test's random runs by {@code sim.seeds}.
+   *
+   * @param inSoak the number in {@code ./dev soak}, and if the property is not set
+   */
+  public static int scaled(int inSoak) {
+    long seeds = Integer.getInteger("sim.seeds", SOAK_SEEDS);
+    return Math.toIntExact(Math.ceilDiv(inSoak * seeds, SOAK_SEEDS));
+  }
 
   public static LongStream fromProperties(int unlessTold) {
     Long one = Long.getLong("sim.seed");

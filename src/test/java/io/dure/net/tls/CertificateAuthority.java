@@ -1,44 +1,51 @@
 package io.dure.net.tls;
 
-import java.io.IOException;
+import io.dure.pki.TestCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.Key;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.util.ArrayList;
+import java.nio.file.StandardCopyOption;
+import java.security.KeyStore.PrivateKeyEntry;
+import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * A certificate authority for tests, made with the JDK's {@code keytool}. It writes PEM files, for
- * 127.0.0.1 and localhost.
- */
+/** A CA for tests. It writes PEM files with certificates for 127.0.0.1 and localhost. */
 public final class CertificateAuthority {
-  private static final String PASSWORD = "secret";
-  private static final String SELF = "authority";
+  private interface Issuer {
+    PrivateKeyEntry issue(String subject, int days) throws Exception;
+  }
 
   private final Path folder;
-  private final Path store;
+  private final Issuer issuer;
 
-  private CertificateAuthority(Path folder, Path store) {
+  private CertificateAuthority(Path folder, PrivateKeyEntry ca, Issuer issuer) throws Exception {
     this.folder = folder;
-    this.store = store;
+    this.issuer = issuer;
+    Files.writeString(certificate(), pem("CERTIFICATE", ca.getCertificate().getEncoded()));
   }
 
   /**
-   * @param name of its files; authorities with different names do not trust each other
+   * Creates a CA that signs in this process, within milliseconds.
+   *
+   * @param name of its directory; CAs with different names do not trust each other
    */
   public static CertificateAuthority create(Path folder, String name) throws Exception {
+    PrivateKeyEntry ca = TestCertificates.newCa("CN=" + name);
+    return new CertificateAuthority(
+        Files.createDirectories(folder.resolve(name)),
+        ca,
+        (subject, days) -> TestCertificates.issue(ca, subject, Duration.ofDays(days)));
+  }
+
+  /**
+   * Creates a CA that signs with {@code keytool}, as an operator does, so that its certificates do
+   * not depend on the product's code. Each certificate takes about a second.
+   */
+  public static CertificateAuthority createWithKeytool(Path folder, String name) throws Exception {
     Path own = Files.createDirectories(folder.resolve(name));
-    var authority = new CertificateAuthority(own, own.resolve("all.p12"));
-    authority.keytool(SELF, "365", "-ext", "bc:c");
-    Certificate certificate = authority.load().getCertificate(SELF);
-    Files.writeString(authority.certificate(), pem("CERTIFICATE", certificate.getEncoded()));
-    return authority;
+    var keytool = new Keytool(own.resolve("all.p12"));
+    return new CertificateAuthority(own, keytool.newCa("CN=" + name), keytool::issue);
   }
 
   /** The file with the authority's certificate, as a trust store. */
@@ -51,25 +58,16 @@ public final class CertificateAuthority {
     return folder.resolve(name + ".pem");
   }
 
-  /** Issues a certificate; an earlier one of the same name is replaced. */
-  public Path issue(String name, int days) throws Exception {
-    String alias = name + System.nanoTime();
-    keytool(
-        alias,
-        Integer.toString(days),
-        "-signer",
-        SELF,
-        "-ext",
-        "san=ip:127.0.0.1,dns:localhost",
-        "-dname",
-        "CN=" + name);
-    KeyStore all = load();
-    Key key = all.getKey(alias, PASSWORD.toCharArray());
-    var text = new StringBuilder(pem("PRIVATE KEY", key.getEncoded()));
-    text.append(pem("CERTIFICATE", all.getCertificateChain(alias)[0].getEncoded()));
-    Path fresh = folder.resolve(alias);
-    Files.writeString(fresh, text);
-    return Files.move(fresh, file(name), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+  /** Issues a certificate and writes {@link #file}; an earlier one of that name is replaced. */
+  public PrivateKeyEntry issue(String name, int days) throws Exception {
+    PrivateKeyEntry entry = issuer.issue("CN=" + name, days);
+    Path fresh = folder.resolve(name + ".new");
+    Files.writeString(
+        fresh,
+        pem("PRIVATE KEY", entry.getPrivateKey().getEncoded())
+            + pem("CERTIFICATE", entry.getCertificate().getEncoded()));
+    Files.move(fresh, file(name), StandardCopyOption.REPLACE_EXISTING);
+    return entry;
   }
 
   /** Kafka's settings for who trusts this authority and has no certificate. */
@@ -84,28 +82,6 @@ public final class CertificateAuthority {
     settings.put("ssl.keystore.type", "PEM");
     settings.put("ssl.keystore.location", file(name).toString());
     return settings;
-  }
-
-  private void keytool(String alias, String days, String... more)
-      throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    command.addAll(
-        List.of("-genkeypair", "-alias", alias, "-keyalg", "EC", "-validity", days, "-storetype"));
-    command.addAll(List.of("PKCS12", "-keystore", store.toString(), "-storepass", PASSWORD));
-    command.addAll(List.of(more));
-    if (!command.contains("-dname")) {
-      command.addAll(List.of("-dname", "CN=" + folder.getFileName()));
-    }
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes());
-    if (process.waitFor() != 0) {
-      throw new AssertionError(said);
-    }
-  }
-
-  private KeyStore load() throws GeneralSecurityException, IOException {
-    return KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
   }
 
   private static String pem(String what, byte[] content) {

@@ -7,6 +7,7 @@ import io.dure.base.TopicId;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.ManualFlushes;
 import io.dure.runtime.settings.JournalSettings;
+import io.dure.sim.Seeds;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import java.nio.ByteBuffer;
@@ -127,7 +128,7 @@ class JournalTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void noPowerCutTakesWhatIsNeeded(int part) {
-    for (int seed = part * 1_000; seed < part * 1_000 + 250; seed++) {
+    for (int seed = part * 1_000; seed < part * 1_000 + Seeds.scaled(250); seed++) {
       var rng = new SimRng(seed);
       var disk = new SimDisk(rng.split());
       for (int cut = 0; cut < 4; cut++) {

@@ -11,6 +11,7 @@ import io.dure.metadata.PartitionImage;
 import io.dure.runtime.metadata.MetadataRecovery.Found;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.storage.PartitionFolders;
+import io.dure.sim.Seeds;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -41,7 +42,7 @@ class MetadataRecoveryTest {
   private final List<PartitionId> partitions = new ArrayList<>();
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("recovery.seeds", 40));
+    return LongStream.range(0, Integer.getInteger("recovery.seeds", Seeds.scaled(40)));
   }
 
   @ParameterizedTest

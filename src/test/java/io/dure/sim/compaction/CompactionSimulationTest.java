@@ -19,7 +19,7 @@ class CompactionSimulationTest {
 
   static LongStream seeds() {
     return LongStream.concat(
-        Seeds.fromProperties(40).limit(40), // the runs are long
+        Seeds.fromProperties(40).limit(Seeds.scaled(40)), // the runs are long
         LongStream.of(ONCE_FAILED));
   }
 }

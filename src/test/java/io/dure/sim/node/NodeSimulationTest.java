@@ -7,6 +7,7 @@ import io.dure.sim.Seeds;
 import io.dure.sim.Trace;
 import java.util.ArrayList;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happens to whole nodes: what was acknowledged stays, once, in order, on all of them. */
@@ -26,16 +27,25 @@ class NodeSimulationTest {
 
   @Test
   void nodesKeepWhatTheyAcknowledgedThroughEverySeed() {
-    LongStream.concat(Seeds.fromProperties(SEEDS), LongStream.of(ONCE_FAILED))
-        .forEach(seed ->
-            assertThatCode(() -> simulation.run(seed, Trace.NOBODY))
-                .as("./dev sim --level nodes --seed %d", seed)
-                .doesNotThrowAnyException());
+    runAll(Seeds.fromProperties(SEEDS));
+  }
+
+  @Test
+  @Tag("soak")
+  void seedsThatOnceFailedPass() {
+    runAll(LongStream.of(ONCE_FAILED));
+  }
+
+  private void runAll(LongStream seeds) {
+    seeds.forEach(seed ->
+        assertThatCode(() -> simulation.run(seed, Trace.NOBODY))
+            .as("./dev sim --level nodes --seed %d", seed)
+            .doesNotThrowAnyException());
   }
 
   @Test
   void aSeedAlwaysGivesTheSameRun() {
-    for (long seed = 0; seed < 4; seed++) {
+    for (long seed = 0; seed < Seeds.scaled(4); seed++) {
       var first = new ArrayList<String>();
       var second = new ArrayList<String>();
       simulation.run(seed, first::add);

@@ -10,21 +10,31 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fixed sample of the sweep; {@code ./dev sim --sweep} runs all cases. */
 class SweepTest {
-  private static final int ONE_IN = 61;
+  @Test
+  void smallSampleHasNoViolation() {
+    assertSampleHasNoViolation(307);
+  }
 
   @Test
+  @Tag("soak")
   void sampleHasNoViolation() {
+    assertSampleHasNoViolation(61);
+  }
+
+  private static void assertSampleHasNoViolation(int oneIn) {
     var report = new SweepReport(System.out);
-    Sweep.run(new Sweep.Selection("", "", "", ONE_IN), 1, report);
+
+    Sweep.run(new Sweep.Selection("", "", "", oneIn), 1, report);
 
     assertThat(report.failures()).isEmpty();
-    assertThat(report.caseCount()).isGreaterThan(10_000 / ONE_IN);
+    assertThat(report.caseCount()).isGreaterThan(10_000 / oneIn);
   }
 
   /** Shows that the checks can fail, and that this fault belongs among the undetectable ones. */
