@@ -21,6 +21,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-test</artifactId>
+      <version>0.1.0</version>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>

@@ -22,6 +22,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-test</artifactId>
+      <version>0.1.0</version>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
       <version>${kafka.version}</version>

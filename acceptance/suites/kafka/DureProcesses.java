@@ -1,16 +1,18 @@
 package org.apache.kafka.common.test;
 
+import io.dure.test.BrokerCommand;
+import io.dure.test.BrokerProcess;
+import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,6 +34,7 @@ public final class DureProcesses {
   /** How a test that looks into a broker's memory is told apart. */
   public static final String INSIDE = "looks into a broker's memory: ";
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Path DURE = Path.of(System.getProperty("dure"));
   private static final Path WORK = Path.of(System.getProperty("dure.work"));
   private static final Set<String> SETTINGS =
@@ -47,14 +50,15 @@ public final class DureProcesses {
   private static final Set<String> PLACES =
       Set.of("node.id", "listeners", "advertised.listeners", "log.dirs");
 
-  private static final Set<Feature> LOWERED = Set.of(Feature.GROUP_VERSION, Feature.TRANSACTION_VERSION);
+  private static final Set<Feature> LOWERED =
+      Set.of(Feature.GROUP_VERSION, Feature.TRANSACTION_VERSION);
 
   private final Set<Integer> ids;
   private final Map<String, String> settings;
   private final Map<Integer, Map<String, String>> ownSettings;
   private final BrokerListeners listeners;
   private final Map<Integer, Integer> ports = new TreeMap<>();
-  private final Map<Integer, Process> processes = new TreeMap<>();
+  private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
   private Path folder = WORK;
   private boolean started;
   private boolean stopped;
@@ -94,15 +98,13 @@ public final class DureProcesses {
     try {
       folder = Files.createTempDirectory(WORK, "cluster");
       for (int node : ids()) {
-        ports.put(node, HarnessPorts.free());
+        ports.put(node, FreePorts.next());
       }
       for (int node : ids()) {
         launch(node);
       }
-      for (int node : ids()) {
-        awaitReady(node);
-      }
-    } catch (IOException | InterruptedException e) {
+      processes.values().forEach(process -> process.awaitReady(TIMEOUT));
+    } catch (IOException | RuntimeException e) {
       stop();
       throw new IllegalStateException(e);
     }
@@ -129,45 +131,23 @@ public final class DureProcesses {
     }
   }
 
-  private void launch(int node) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(DURE.toString(), "start", "--console", "off", "--node", "" + node));
-    command.addAll(List.of("--listen", address(node)));
-    command.addAll(List.of("--data", folder.resolve("node-" + node).toString()));
-    if (ids.size() > 1) {
-      command.add("--cluster");
-      command.add(ids().stream().map(id -> id + "@" + address(id)).collect(Collectors.joining(",")));
-    }
+  private void launch(int node) {
     Map<String, String> known = new TreeMap<>(DEFAULTS);
     known.putAll(settings);
     known.putAll(ownSettings.getOrDefault(node, Map.of()));
     known.keySet().retainAll(SETTINGS);
     known.keySet().removeAll(PLACES);
     known.putAll(listeners.settings(ports.get(node)));
-    known.forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
-    processes.put(
-        node,
-        new ProcessBuilder(command)
-            .redirectOutput(folder.resolve("out-" + node).toFile())
-            .redirectError(ProcessBuilder.Redirect.appendTo(folder.resolve("log-" + node).toFile()))
-            .start());
+    BrokerCommand command =
+        BrokerCommand.of(DURE, address(node), folder.resolve("node-" + node))
+            .withNodeId(node)
+            .withFounders(ids.stream().map(id -> id + "@" + address(id)).toList())
+            .withSettings(known);
+    processes.put(node, BrokerProcess.start(command, folder.resolve("log-" + node)));
   }
 
   private String address(int node) {
     return "localhost:" + ports.get(node);
-  }
-
-  private void awaitReady(int node) throws IOException, InterruptedException {
-    Path out = folder.resolve("out-" + node);
-    long startedNs = System.nanoTime();
-    while (!Files.readString(out).contains("ready ")) {
-      boolean late = System.nanoTime() - startedNs > TimeUnit.SECONDS.toNanos(60);
-      if (late || !isAlive(node)) {
-        String log = Files.readString(folder.resolve("log-" + node));
-        throw new IOException((late ? "not ready within 60 s: " : "ended: ") + log);
-      }
-      Thread.sleep(20);
-    }
   }
 
   public synchronized void stop() {
@@ -175,15 +155,12 @@ public final class DureProcesses {
       return;
     }
     stopped = true;
-    processes.values().forEach(Process::destroyForcibly);
+    processes.values().forEach(BrokerProcess::kill);
     try {
-      for (Process process : processes.values()) {
-        process.waitFor();
-      }
       if (started) {
         Utils.delete(folder.toFile());
       }
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException e) {
       throw new IllegalStateException(e);
     }
   }
@@ -194,35 +171,22 @@ public final class DureProcesses {
       kill(node);
       return;
     }
-    try {
-      processes.get(node).destroy();
-      processes.get(node).waitFor();
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
+    if (processes.get(node).stop(TIMEOUT).isEmpty()) {
+      throw new IllegalStateException("broker " + node + " did not stop and was killed");
     }
   }
 
   /** Without warning; returns nothing, as what it stands for. */
   public Object kill(int node) {
-    try {
-      processes.get(node).destroyForcibly().waitFor();
-      return null;
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
-    }
+    processes.get(node).kill();
+    return null;
   }
 
   public void startAgain(int node) {
-    try {
-      launch(node);
-      List<Integer> alive = ids.stream().filter(this::isAlive).toList();
-      if (2 * alive.size() > ids.size()) { // else none of them can be ready
-        for (int each : alive) {
-          awaitReady(each);
-        }
-      }
-    } catch (IOException | InterruptedException e) {
-      throw new IllegalStateException(e);
+    launch(node);
+    List<Integer> alive = ids.stream().filter(this::isAlive).toList();
+    if (2 * alive.size() > ids.size()) { // else none of them can be ready
+      alive.forEach(each -> processes.get(each).awaitReady(TIMEOUT));
     }
   }
 

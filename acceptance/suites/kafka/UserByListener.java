@@ -1,5 +1,6 @@
 package org.apache.kafka.common.test;
 
+import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public final class UserByListener implements BrokerListeners {
     try {
       var all = new ArrayList<>(List.of(listener(first, port)));
       for (String name : others) {
-        all.add(listener(name, HarnessPorts.free()));
+        all.add(listener(name, FreePorts.next()));
       }
       return all;
     } catch (IOException e) {

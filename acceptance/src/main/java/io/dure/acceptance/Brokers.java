@@ -1,15 +1,13 @@
 package io.dure.acceptance;
 
-import java.io.BufferedReader;
-import java.io.IOException;
+import io.dure.test.BrokerCommand;
+import io.dure.test.BrokerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,17 +21,14 @@ import org.apache.kafka.clients.admin.TopicDescription;
  * hundred clients have hundreds.
  */
 public final class Brokers implements AutoCloseable {
-  private static final int READY_WITHIN_S = 60;
-
-  /** One process and the line in which it says that it serves. */
-  private record Running(Process process, CompletableFuture<String> ready) {}
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final int count;
   private final Path folder;
   private final int firstPort;
   private final int firstToldPort;
   private final List<String> settings;
-  private final Running[] running;
+  private final BrokerProcess[] running;
 
   /** The folder of each broker's program. */
   private final Path[] homes;
@@ -51,7 +46,7 @@ public final class Brokers implements AutoCloseable {
     this.firstPort = firstPort;
     this.firstToldPort = firstToldPort;
     this.settings = settings;
-    this.running = new Running[count];
+    this.running = new BrokerProcess[count];
     this.homes = new Path[count];
     Arrays.fill(homes, home);
   }
@@ -79,7 +74,7 @@ public final class Brokers implements AutoCloseable {
     return folder.resolve("node-" + node + ".log");
   }
 
-  void startAll() throws Exception {
+  void startAll() {
     for (int node = 1; node <= count; node++) {
       start(node);
     }
@@ -89,91 +84,66 @@ public final class Brokers implements AutoCloseable {
   }
 
   /** The same folder and address as before; does not wait for it. */
-  public void start(int node) throws IOException {
-    var command =
-        new ArrayList<>(
-            List.of(
-                "setsid",
-                homes[node - 1].resolve("dure").toString(),
-                "start",
-                "--node",
-                Integer.toString(node),
-                "--listen",
-                "127.0.0.1:" + (firstPort + node),
-                "--advertise",
-                address(node),
-                "--data",
-                data(node).toString(),
-                "--console",
-                "off",
-                "--cluster",
-                IntStream.rangeClosed(1, count)
-                    .mapToObj(n -> n + "@" + address(n))
-                    .collect(Collectors.joining(","))));
+  public void start(int node) {
+    Path launcher = homes[node - 1].resolve("dure");
+    BrokerCommand command =
+        BrokerCommand.of(launcher, "127.0.0.1:" + (firstPort + node), data(node))
+            .withWrapper(List.of("setsid"))
+            .withJvmOptions("-Xmx512m")
+            .withNodeId(node)
+            .withAdvertisedAddress(address(node))
+            .withFounders(
+                IntStream.rangeClosed(1, count).mapToObj(n -> n + "@" + address(n)).toList());
     for (String setting : settings) {
-      command.addAll(List.of("-c", setting));
+      command = command.withArguments(List.of("-c", setting));
     }
-    var builder =
-        new ProcessBuilder(command)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log(node).toFile()));
-    builder.environment().putIfAbsent("DURE_JVM_OPTS", "-Xmx512m");
-    Process process = builder.start();
-    var ready = new CompletableFuture<String>();
-    BufferedReader lines = process.inputReader();
-    Thread.ofPlatform()
-        .daemon()
-        .start(() -> {
-          lines.lines().filter(line -> line.startsWith("ready ")).forEach(ready::complete);
-          ready.completeExceptionally(new IOException("broker " + node + " ended"));
-        });
-    running[node - 1] = new Running(process, ready);
+    running[node - 1] = BrokerProcess.start(command, log(node));
   }
 
-  public void awaitReady(int node) throws Exception {
-    running[node - 1].ready.get(READY_WITHIN_S, TimeUnit.SECONDS);
+  public void awaitReady(int node) {
+    running[node - 1].awaitReady(TIMEOUT);
   }
 
   /** SIGKILL, and waits until the process is gone. */
-  public void kill(int node) throws InterruptedException {
-    running[node - 1].process.toHandle().destroyForcibly();
-    running[node - 1].process.waitFor();
+  public void kill(int node) {
+    running[node - 1].kill();
   }
 
-  /**
-   * SIGTERM.
-   *
-   * @return its exit status; -1 when it does not end
-   */
-  public int stop(int node) throws InterruptedException {
-    Process process = running[node - 1].process;
-    process.toHandle().destroy();
-    return process.waitFor(READY_WITHIN_S, TimeUnit.SECONDS) ? process.exitValue() : -1;
+  /** Sends SIGTERM; returns the exit status, or -1 if the broker had to be killed. */
+  public int stop(int node) {
+    return running[node - 1].stop(TIMEOUT).orElse(-1);
   }
 
   /** The same folder and address again; returns when it serves. */
-  public void restart(int node) throws Exception {
+  public void restart(int node) {
     start(node);
     awaitReady(node);
   }
 
   /** As above, with the program in another folder, from now on. */
-  public void restart(int node, Path home) throws Exception {
+  public void restart(int node, Path home) {
     homes[node - 1] = home;
     restart(node);
   }
 
+  /** As above; returns false if the broker exits instead of serving. */
+  public boolean tryRestart(int node, Path home) {
+    homes[node - 1] = home;
+    start(node);
+    return running[node - 1].awaitReadyOrExit(TIMEOUT).isPresent();
+  }
+
   public boolean isAlive(int node) {
-    return running[node - 1].process.isAlive();
+    return running[node - 1].isAlive();
   }
 
   /** Whether it has said, since its last start, that it serves. */
   public boolean isReady(int node) {
-    CompletableFuture<String> ready = running[node - 1].ready;
-    return ready.isDone() && !ready.isCompletedExceptionally();
+    return running[node - 1].wasReady();
   }
 
   public boolean allAlive() {
-    return IntStream.range(0, count).allMatch(i -> running[i].process.isAlive());
+    return IntStream.range(0, count).allMatch(i -> running[i].isAlive());
   }
 
   /** Waits until every partition of every topic has a leader and all its replicas in step. */
@@ -195,13 +165,8 @@ public final class Brokers implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    for (Running one : running) {
-      if (one != null) {
-        one.process.toHandle().destroyForcibly();
-        one.process.waitFor();
-      }
-    }
+  public void close() {
+    Arrays.stream(running).filter(Objects::nonNull).forEach(BrokerProcess::kill);
   }
 
   @Override

@@ -1,8 +1,9 @@
 package io.dure.bench;
 
+import io.dure.test.BrokerCommand;
+import io.dure.test.BrokerProcess;
+import io.dure.test.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,7 +49,7 @@ final class Cluster implements AutoCloseable {
   private final Optional<Tls> tls;
   private final String home;
   private final List<Integer> ports;
-  private final Map<Integer, Process> processes = new TreeMap<>();
+  private final Map<Integer, BrokerProcess> processes = new TreeMap<>();
   private final List<String> options = new ArrayList<>();
 
   Cluster(System system, int nodes, Path parent, boolean flushEach, Optional<Tls> tls)
@@ -66,25 +66,13 @@ final class Cluster implements AutoCloseable {
     this.nodes = nodes;
     this.flushEach = flushEach;
     this.folder = Files.createTempDirectory(parent, "bench-" + system.name().toLowerCase() + "-");
-    this.ports = freePorts(2 * nodes);
+    this.ports = FreePorts.next(2 * nodes);
   }
 
   /** Has brokers of Dure started with further options. */
   Cluster with(String... more) {
     options.addAll(List.of(more));
     return this;
-  }
-
-  private static List<Integer> freePorts(int count) throws IOException {
-    var probes = new ArrayList<ServerSocket>();
-    for (int i = 0; i < count; i++) {
-      probes.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-    }
-    List<Integer> ports = probes.stream().map(ServerSocket::getLocalPort).toList();
-    for (ServerSocket probe : probes) {
-      probe.close();
-    }
-    return ports;
   }
 
   System system() {
@@ -112,7 +100,10 @@ final class Cluster implements AutoCloseable {
   }
 
   List<Long> pids() {
-    return processes.values().stream().filter(Process::isAlive).map(Process::pid).toList();
+    return processes.values().stream()
+        .filter(BrokerProcess::isAlive)
+        .map(BrokerProcess::pid)
+        .toList();
   }
 
   /** What Kafka needs before a first start; nothing for Dure. */
@@ -147,67 +138,39 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  void startAll() throws IOException {
+  void startAll() {
     for (int node = 1; node <= nodes; node++) {
       start(node);
     }
   }
 
-  void start(int node) throws IOException {
-    var log = folder.resolve("node-" + node + ".log").toFile();
-    var builder = new ProcessBuilder(command(node));
-    builder.environment().putIfAbsent("DURE_JVM_OPTS", MOST_HEAP);
-    builder.environment().merge("DURE_JVM_OPTS", " " + WarmTurn.JVM_FLAG, String::concat);
+  void start(int node) {
+    Path log = folder.resolve("node-" + node + ".log");
     processes.put(
         node,
-        builder
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
-            .start());
+        switch (system) {
+          case DURE -> BrokerProcess.start(dureCommand(node), log);
+          case KAFKA -> BrokerProcess.start(kafkaCommand(node, log), log);
+        });
   }
 
-  private List<String> command(int node) {
-    if (system == System.KAFKA) {
-      var command = new ArrayList<>(List.of(java()));
-      command.addAll(KAFKA_FLAGS);
-      command.addAll(
-          List.of(
-              "-cp",
-              kafkaLib(),
-              "kafka.Kafka",
-              folder.resolve("kafka-" + node + ".properties").toString()));
-      return command;
-    }
-    var command =
-        new ArrayList<>(
-            List.of(
-                home + "/dure",
-                "start",
-                "--node",
-                "" + node,
-                "--listen",
-                (tls.isPresent() ? "SSL://" : "") + address(node),
-                "--data",
-                folder.resolve("node-" + node).toString()));
-    if (Files.exists(Path.of(home, "src/main/java/io/dure/console"))) {
-      command.addAll(List.of("--console", "off"));
-    }
-    tls.ifPresent(secure ->
-        secure
-            .brokerSettings()
-            .forEach((key, value) -> {
-              command.add("-c");
-              command.add(key + "=" + value);
-            }));
-    command.addAll(options);
-    if (nodes > 1) {
-      command.add("--cluster");
-      command.add(
-          IntStream.rangeClosed(1, nodes)
-              .mapToObj(n -> n + "@" + address(n))
-              .collect(Collectors.joining(",")));
-    }
-    return command;
+  private ProcessBuilder kafkaCommand(int node, Path log) {
+    var command = new ArrayList<>(List.of(java()));
+    command.addAll(KAFKA_FLAGS);
+    Path config = folder.resolve("kafka-" + node + ".properties");
+    command.addAll(List.of("-cp", kafkaLib(), "kafka.Kafka", config.toString()));
+    return new ProcessBuilder(command)
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+  }
+
+  private BrokerCommand dureCommand(int node) {
+    String listen = (tls.isPresent() ? "SSL://" : "") + address(node);
+    return BrokerCommand.of(Path.of(home, "dure"), listen, folder.resolve("node-" + node))
+        .withJvmOptions(MOST_HEAP, WarmTurn.JVM_FLAG)
+        .withNodeId(node)
+        .withSettings(tls.map(Tls::brokerSettings).orElse(Map.of()))
+        .withArguments(options)
+        .withFounders(IntStream.rangeClosed(1, nodes).mapToObj(n -> n + "@" + address(n)).toList());
   }
 
   private String kafkaConfig(int node) {
@@ -253,36 +216,18 @@ final class Cluster implements AutoCloseable {
     return java.lang.System.getenv("BENCH_KAFKA_LIB") + "/*";
   }
 
-  /** SIGKILL, and waits until the process is gone. */
-  void kill(int node) throws InterruptedException {
-    processes.get(node).destroyForcibly().waitFor();
+  /** Returns the latest process of a node. */
+  BrokerProcess process(int node) {
+    return processes.get(node);
   }
 
-  /** Sends a signal such as STOP. */
-  void signal(int node, String name) {
-    try {
-      new ProcessBuilder("kill", "-" + name, "" + processes.get(node).pid())
-          .inheritIO()
-          .start()
-          .waitFor();
-    } catch (IOException e) {
-      throw new java.io.UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  void killAll() throws InterruptedException {
-    for (int node = 1; node <= nodes; node++) {
-      kill(node);
-    }
+  void killAll() {
+    processes.values().forEach(BrokerProcess::kill);
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
-    for (Process process : processes.values()) {
-      process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
-    }
+  public void close() throws IOException {
+    killAll();
     if (!Files.exists(folder)) {
       return;
     }

@@ -422,7 +422,7 @@ final class Compare implements Callable<Integer> {
   private static void close(Cluster cluster) {
     try {
       cluster.close();
-    } catch (IOException | InterruptedException e) {
+    } catch (IOException e) {
       System.err.println("could not clean up: " + e);
     }
   }

@@ -238,7 +238,7 @@ final class Cost implements Callable<Integer> {
     for (Cluster cluster : clusters) {
       try {
         cluster.close();
-      } catch (IOException | InterruptedException e) {
+      } catch (IOException e) {
         System.err.println("could not clean up: " + e);
       }
     }

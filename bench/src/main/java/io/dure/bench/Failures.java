@@ -59,7 +59,7 @@ final class Failures {
       producer.flush();
     } finally {
       if (how == How.FROZEN) {
-        cluster.signal(victim, "CONT");
+        cluster.process(victim).thaw();
       } else {
         cluster.start(victim);
       }
@@ -75,9 +75,9 @@ final class Failures {
       Thread.sleep(BEFORE_MS);
       gap.set(0);
       if (how == How.FROZEN) {
-        cluster.signal(victim, "STOP");
+        cluster.process(victim).freeze();
       } else {
-        cluster.kill(victim);
+        cluster.process(victim).kill();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -170,7 +170,7 @@ final class ManyPartitions {
       }
       // The others begin while the process is still ending.
       long killedNs = System.nanoTime();
-      cluster.kill(victim);
+      cluster.process(victim).kill();
       if (probed) {
         probe.await(led.get(victim));
         figures.put("led again after a death ms", (System.nanoTime() - killedNs) / 1e6);

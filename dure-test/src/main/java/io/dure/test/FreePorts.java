@@ -12,30 +12,33 @@ import java.util.stream.IntStream;
 /**
  * Finds ports for brokers. They lie below those that Linux gives to outgoing connections: a broker
  * that is killed and started again needs its port back, and a connection could have taken it
- * meanwhile. Stateless.
+ * meanwhile. Ports are returned in sequence, so that the port of a killed broker is not given to
+ * another one. Thread-safe.
  */
-final class FreePorts {
+public final class FreePorts {
   private static final Path OUTGOING = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
   private static final int FIRST = 10_000;
   private static final int USUAL_END = 32_768;
+  private static final int END = Math.max(firstOutgoing(), FIRST + 1_000);
+
+  /** Starts at random, as several JVMs may run tests at the same time. */
+  private static int candidate = ThreadLocalRandom.current().nextInt(FIRST, END);
 
   private FreePorts() {}
 
-  static List<Integer> find(int count) {
-    int end = Math.max(firstOutgoing(), FIRST + 1_000);
-    // At random, as several JVMs may run tests at the same time.
-    List<Integer> ports =
-        IntStream.generate(() -> ThreadLocalRandom.current().nextInt(FIRST, end))
-            .limit(end)
-            .distinct()
-            .filter(FreePorts::isFree)
-            .limit(count)
-            .boxed()
-            .toList();
-    if (ports.size() < count) {
-      throw new IllegalStateException("there are no free ports from " + FIRST + " to " + end);
+  /** Returns a port that is free on the loopback interface. */
+  public static synchronized int next() {
+    for (int tried = FIRST; tried < END; tried++) {
+      candidate = candidate + 1 < END ? candidate + 1 : FIRST;
+      if (isFree(candidate)) {
+        return candidate;
+      }
     }
-    return ports;
+    throw new IllegalStateException("there are no free ports from " + FIRST + " to " + END);
+  }
+
+  public static List<Integer> next(int count) {
+    return IntStream.generate(FreePorts::next).limit(count).boxed().toList();
   }
 
   private static int firstOutgoing() {

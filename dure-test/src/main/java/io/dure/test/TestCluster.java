@@ -167,7 +167,7 @@ public final class TestCluster implements AutoCloseable {
     clock = folder.resolve("clock");
     setClock(Duration.ZERO);
     Path launcher = InstalledProgram.launcher();
-    List<Integer> ports = new ArrayList<>(FreePorts.find(plan.brokers()));
+    List<Integer> ports = new ArrayList<>(FreePorts.next(plan.brokers()));
     for (int i = 0; i < Math.min(ports.size(), plan.ports().size()); i++) {
       if (plan.ports().get(i) != 0) {
         ports.set(i, plan.ports().get(i));
@@ -204,27 +204,20 @@ public final class TestCluster implements AutoCloseable {
       Path launcher, Builder.Plan plan, List<Integer> ports, List<String> addresses) {
     for (int id = 1; id <= plan.brokers(); id++) {
       String address = addresses.get(id - 1);
-      var command =
-          new ArrayList<>(
-              List.of(
-                  launcher.toString(),
-                  "start",
-                  "--node",
-                  "" + id,
-                  "--listen",
-                  "127.0.0.1:" + ports.get(id - 1),
-                  "--advertise",
-                  address,
-                  "--data",
-                  folder.resolve("broker-" + id).toString(),
-                  "--console",
-                  "off"));
-      if (plan.brokers() > 1) {
-        command.addAll(List.of("--cluster", String.join(",", addresses)));
-      }
-      plan.settings().forEach((key, value) -> command.addAll(List.of("-c", key + "=" + value)));
-      brokers.add(
-          new TestBroker(id, address, command, folder.resolve("broker-" + id + ".log"), clock));
+      String listen = "127.0.0.1:" + ports.get(id - 1);
+      BrokerCommand command =
+          BrokerCommand.of(launcher, listen, folder.resolve("broker-" + id))
+              .withNodeId(id)
+              .withAdvertisedAddress(address)
+              .withFounders(addresses)
+              .withSettings(plan.settings())
+              .withJvmOptions("-Xmx256m", "-Ddure.clock=" + clock.toUri())
+              // Startup takes a third less; only a long load profits from the optimizing compiler.
+              .withJvmOptions(
+                  "-XX:TieredStopAtLevel=1",
+                  "-XX:+UnlockDiagnosticVMOptions",
+                  "-XX:-AOTReplayTraining");
+      brokers.add(new TestBroker(id, address, command, folder.resolve("broker-" + id + ".log")));
     }
   }
 

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
@@ -99,13 +98,10 @@ public final class UpgradeLook implements Look {
   private static void restartConverted(
       Brokers brokers, Path released, Path current, Findings findings) throws Exception {
     brokers.kill(2);
-    boolean rejected = false;
-    try {
-      brokers.restart(2, released);
-      brokers.kill(2);
-    } catch (ExecutionException ended) {
-      rejected = Files.readString(brokers.log(2)).contains("is of format 2");
-    }
+    boolean rejected =
+        !brokers.tryRestart(2, released)
+            && Files.readString(brokers.log(2)).contains("is of format 2");
+    brokers.kill(2);
     findings.claim(rejected, "the last release rejects converted data", "it did not");
     brokers.restart(2, current);
     brokers.awaitInStep(AT_MOST);
