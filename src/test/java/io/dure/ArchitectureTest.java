@@ -42,6 +42,7 @@ class ArchitectureTest {
           "quorum",
           "controller",
           "balance",
+          "coordinator",
           "group",
           "txn");
   private static final Set<String> SHELL = Set.of("runtime", "broker", "net");
@@ -101,8 +102,9 @@ class ArchitectureTest {
     arrows.put("quorum", union(DATA, Set.of("replication")));
     arrows.put("balance", Set.of("base", "metadata"));
     arrows.put("controller", union(DATA, Set.of("security", "metadata", "balance")));
-    arrows.put("group", union(DATA, Set.of("security", "metadata")));
-    arrows.put("txn", union(DATA, Set.of("metadata")));
+    arrows.put("coordinator", Set.of());
+    arrows.put("group", union(DATA, Set.of("security", "metadata", "coordinator")));
+    arrows.put("txn", union(DATA, Set.of("metadata", "coordinator")));
     arrows.put("runtime", union(DATA, PROTOCOL));
     arrows.put("broker", union(DATA, PROTOCOL, Set.of("runtime")));
     arrows.put("net", union(DATA, PROTOCOL, Set.of("runtime")));

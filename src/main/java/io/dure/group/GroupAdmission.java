@@ -2,6 +2,7 @@ package io.dure.group;
 
 import io.dure.base.MemoryAllowance;
 import io.dure.base.MemoryAllowance.Growth;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerSize;
 import io.dure.group.consumer.HeartbeatRequest;

@@ -2,6 +2,8 @@ package io.dure.group;
 
 import io.dure.base.TopicId;
 import io.dure.codec.Blob;
+import io.dure.coordinator.CoordinatorCommand;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.HeartbeatRequest;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +16,7 @@ import java.util.function.Function;
  *
  * @param <A> the type of its answer
  */
-public sealed interface GroupCommand<A extends GroupAnswer> {
+public sealed interface GroupCommand<A extends GroupAnswer> extends CoordinatorCommand<A> {
 
   /**
    * @param member has an empty member id for a new member

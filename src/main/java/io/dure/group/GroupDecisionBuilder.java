@@ -1,6 +1,7 @@
 package io.dure.group;
 
 import io.dure.base.Moment;
+import io.dure.coordinator.Decision;
 import io.dure.group.consumer.ConsumerGroup;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.consumer.RecordSink;
@@ -12,7 +13,7 @@ final class GroupDecisionBuilder {
   private final GroupTable table;
   private final Moment at;
   private final List<GroupRecord> records = new ArrayList<>();
-  private final List<Decision.Reply> replies = new ArrayList<>();
+  private final List<Decision.Reply<GroupAnswer>> replies = new ArrayList<>();
 
   GroupDecisionBuilder(GroupTable table, Moment at) {
     this.table = table;
@@ -62,7 +63,7 @@ final class GroupDecisionBuilder {
   }
 
   void reply(long ticket, GroupAnswer answer) {
-    replies.add(new Decision.Reply(ticket, answer));
+    replies.add(new Decision.Reply<>(ticket, answer));
   }
 
   void enter(Group group, GroupPhase groupPhase, long endsMs) {
@@ -81,7 +82,7 @@ final class GroupDecisionBuilder {
     table.arm(group, at.nowMs() + withinMs);
   }
 
-  Decision done() {
-    return new Decision(records, replies);
+  Decision<GroupRecord, GroupAnswer, Void> done() {
+    return new Decision<>(records, replies, List.of());
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.group;
 
 import io.dure.codec.Blob;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerRecord;
 import java.util.List;
 import java.util.Optional;

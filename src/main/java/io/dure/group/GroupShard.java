@@ -3,6 +3,7 @@ package io.dure.group;
 import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
+import io.dure.coordinator.Decision;
 import io.dure.metadata.ClusterImage;
 import java.util.Optional;
 
@@ -80,7 +81,7 @@ public final class GroupShard {
   }
 
   /** Ends the replay. Every member's session begins anew, as if it had just sent a heartbeat. */
-  public Decision resume(ClusterImage image, Moment now) {
+  public Decision<GroupRecord, GroupAnswer, Void> resume(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
     memory.markLoaded();
@@ -100,7 +101,7 @@ public final class GroupShard {
    * Takes a new image of the cluster. Groups of the new protocol whose topics changed begin a new
    * epoch; if that is much work, in later ticks.
    */
-  public Decision onImage(ClusterImage image, Moment now) {
+  public Decision<GroupRecord, GroupAnswer, Void> onImage(ClusterImage image, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     if (groupClusterView.take(image)) {
       consumers.onTopics();
@@ -110,7 +111,8 @@ public final class GroupShard {
   }
 
   /** Decides on a command. The reply for {@code ticket} is in this decision or in a later one. */
-  public Decision decide(long ticket, GroupCommand<?> command, Moment now) {
+  public Decision<GroupRecord, GroupAnswer, Void> decide(
+      long ticket, GroupCommand<?> command, Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     if (deletes(command)) {
       onTime(decision);
@@ -173,7 +175,7 @@ public final class GroupShard {
   }
 
   /** Removes expired members, ends phases that are over, and deletes expired offsets. */
-  public Decision tick(Moment now) {
+  public Decision<GroupRecord, GroupAnswer, Void> tick(Moment now) {
     var decision = new GroupDecisionBuilder(table, now);
     onTime(decision);
     consumers.refreshTopics(decision);

@@ -5,6 +5,7 @@ import io.dure.codec.Blob;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
 import io.dure.codec.MalformedData;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerCodec;
 import java.util.ArrayList;
 import java.util.List;

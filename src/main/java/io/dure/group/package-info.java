@@ -6,9 +6,10 @@
  *
  * <p>{@link io.dure.group.GroupShard} holds the groups of one partition of {@code
  * __consumer_offsets}. A {@link io.dure.group.GroupCommand} goes in; a {@link
- * io.dure.group.Decision} comes out: records to append to that partition, and replies that may be
- * sent once everything appended is committed. Replaying the records restores the state. The records
- * are in Kafka's format ({@link io.dure.group.RecordCodec}), so Kafka's tools can read them.
+ * io.dure.coordinator.Decision} comes out: records to append to that partition, and replies that
+ * may be sent once everything appended is committed. Replaying the records restores the state. The
+ * records are in Kafka's format ({@link io.dure.group.RecordCodec}), so Kafka's tools can read
+ * them.
  *
  * <p>There are two kinds of state. Durable state (generation, members and assignments of a stable
  * group, offsets) changes only in {@code apply}. Waiting requests and session deadlines are in

@@ -1,5 +1,6 @@
 package io.dure.txn;
 
+import io.dure.coordinator.ProducerRef;
 import io.dure.wire.WireError;
 import java.util.Optional;
 import java.util.Set;

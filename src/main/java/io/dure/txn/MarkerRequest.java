@@ -1,5 +1,6 @@
 package io.dure.txn;
 
+import io.dure.coordinator.ProducerRef;
 import java.util.List;
 
 /**

@@ -1,6 +1,7 @@
 package io.dure.txn;
 
 import io.dure.base.Check;
+import io.dure.coordinator.ProducerRef;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Set;

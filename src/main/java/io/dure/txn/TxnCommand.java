@@ -1,11 +1,13 @@
 package io.dure.txn;
 
+import io.dure.coordinator.CoordinatorCommand;
+import io.dure.coordinator.ProducerRef;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
 /** A command for a shard. Most have an answer of one type, which their comment names. */
-public sealed interface TxnCommand {
+public sealed interface TxnCommand extends CoordinatorCommand<TxnAnswer> {
   /**
    * A producer requests its id and epoch (InitProducerId): {@link TxnAnswer.Given}.
    *

@@ -2,17 +2,18 @@ package io.dure.txn;
 
 import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
+import io.dure.coordinator.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Builds one {@link TxnDecision}, and applies its records as they are added. */
+/** Builds one {@link Decision}, and applies its records as they are added. */
 final class TxnDecisionBuilder {
   private final TxnTable table;
   private final Moment at;
   private final List<TxnRecord> records = new ArrayList<>();
-  private final List<TxnDecision.Reply> replies = new ArrayList<>();
+  private final List<Decision.Reply<TxnAnswer>> replies = new ArrayList<>();
   private final List<MarkerRequest> orders = new ArrayList<>();
 
   TxnDecisionBuilder(TxnTable table, Moment at) {
@@ -78,10 +79,10 @@ final class TxnDecisionBuilder {
   }
 
   void reply(long ticket, TxnAnswer answer) {
-    replies.add(new TxnDecision.Reply(ticket, answer));
+    replies.add(new Decision.Reply<>(ticket, answer));
   }
 
-  TxnDecision done() {
-    return new TxnDecision(records, replies, orders);
+  Decision<TxnRecord, TxnAnswer, MarkerRequest> done() {
+    return new Decision<>(records, replies, orders);
   }
 }

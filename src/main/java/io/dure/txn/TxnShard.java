@@ -2,6 +2,7 @@ package io.dure.txn;
 
 import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
+import io.dure.coordinator.Decision;
 import io.dure.wire.WireError;
 import java.util.Optional;
 
@@ -49,7 +50,7 @@ public final class TxnShard {
    * Ends the replay. Markers of transactions whose outcome is decided may be missing, so all of
    * them are requested again.
    */
-  public TxnDecision resume(Moment now) {
+  public Decision<TxnRecord, TxnAnswer, MarkerRequest> resume(Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
     table.memory().markLoaded();
     nextExpiryMs = now.nowMs() + settings.expiryCheckMs();
@@ -63,7 +64,8 @@ public final class TxnShard {
   }
 
   /** Decides on a command; the reply to {@code ticket} is in this decision or in a later one. */
-  public TxnDecision decide(long ticket, TxnCommand command, Moment now) {
+  public Decision<TxnRecord, TxnAnswer, MarkerRequest> decide(
+      long ticket, TxnCommand command, Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
     decide(
         new DelayedTxnRequests.Parked(ticket, command, now.nowMs() + settings.patienceMs()), turn);
@@ -135,7 +137,7 @@ public final class TxnShard {
    * Aborts transactions that exceeded their timeout, answers requests that waited too long, and
    * removes expired transactional ids.
    */
-  public TxnDecision tick(Moment now) {
+  public Decision<TxnRecord, TxnAnswer, MarkerRequest> tick(Moment now) {
     var turn = new TxnDecisionBuilder(table, now);
     for (String id : table.overdue(now.nowMs())) {
       Transaction ongoing = table.find(id).orElseThrow();

@@ -4,7 +4,7 @@
  *
  * <p>{@link io.dure.txn.TxnShard} holds the transactional ids of one partition of {@code
  * __transaction_state}. It takes a {@link io.dure.txn.TxnCommand} and returns a {@link
- * io.dure.txn.TxnDecision}: records to append to that partition, and replies and requests for
+ * io.dure.coordinator.Decision}: records to append to that partition, and replies and requests for
  * markers ({@link io.dure.txn.MarkerRequest}), which are sent when everything appended is
  * committed. Replaying the records restores the state. Their format is Kafka's ({@link
  * io.dure.txn.TxnRecordCodec}). After a replay, {@code resume} requests all markers again that may

@@ -56,8 +56,7 @@ class ConsumerGroupTest {
   }
 
   private HeartbeatResponse ask(HeartbeatRequest heartbeatRequest) {
-    Decision decision =
-        shard.decide(1, new GroupCommand.ConsumerHeartbeat(heartbeatRequest), now());
+    var decision = shard.decide(1, new GroupCommand.ConsumerHeartbeat(heartbeatRequest), now());
     return ((GroupAnswer.ConsumerHeartbeatAccepted) decision.replies().getFirst().answer())
         .answer();
   }
@@ -117,7 +116,7 @@ class ConsumerGroupTest {
   }
 
   private GroupAnswer.ConsumerDescribed described() {
-    Decision decision = shard.decide(1, new GroupCommand.ConsumerDescribe("g"), now());
+    var decision = shard.decide(1, new GroupCommand.ConsumerDescribe("g"), now());
     return (GroupAnswer.ConsumerDescribed) decision.replies().getFirst().answer();
   }
 

@@ -8,6 +8,7 @@ import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Blob;
 import io.dure.codec.FieldWriter;
+import io.dure.coordinator.Decision;
 import io.dure.group.consumer.ConsumerProtocol;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
@@ -51,7 +52,7 @@ class ConversionTest {
     return new Moment(nowMs, nowMs);
   }
 
-  private void take(Decision decision) {
+  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
     log.addAll(decision.records());
     decision.replies().forEach(r -> answers.put(r.ticket(), r.answer()));
   }

@@ -1,5 +1,6 @@
 package io.dure.group;
 
+import io.dure.coordinator.ProducerRef;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

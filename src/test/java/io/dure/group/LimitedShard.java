@@ -8,6 +8,8 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.codec.Blob;
+import io.dure.coordinator.Decision;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.consumer.ConsumerRecord;
 import io.dure.group.consumer.HeartbeatRequest;
 import io.dure.group.consumer.HeartbeatResponse;
@@ -59,7 +61,7 @@ final class LimitedShard {
     take(shard.resume(image, now()));
   }
 
-  private void take(Decision decision) {
+  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
     log.addAll(decision.records());
     decision.replies().forEach(reply -> answers.put(reply.ticket(), reply.answer()));
   }

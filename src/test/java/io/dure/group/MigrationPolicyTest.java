@@ -55,7 +55,7 @@ class MigrationPolicyTest {
 
   /** Returns the answer, which may come only after some ticks. */
   private GroupAnswer ask(GroupShard shard, GroupCommand<?> command) {
-    Decision decision = shard.decide(1, command, now());
+    var decision = shard.decide(1, command, now());
     while (decision.replies().isEmpty() && nowMs < 20_000) {
       nowMs += 50;
       decision = shard.tick(now());

@@ -114,7 +114,7 @@ class PatternRightsTest {
             Optional.of(owned),
             rights);
     nowMs += 100;
-    Decision decision = shard.decide(1, new GroupCommand.ConsumerHeartbeat(request), now());
+    var decision = shard.decide(1, new GroupCommand.ConsumerHeartbeat(request), now());
     log.addAll(decision.records());
     HeartbeatResponse answer =
         ((GroupAnswer.ConsumerHeartbeatAccepted) decision.replies().getFirst().answer()).answer();

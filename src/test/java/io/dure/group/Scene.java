@@ -7,6 +7,8 @@ import io.dure.base.NodeId;
 import io.dure.base.TopicId;
 import io.dure.codec.Blob;
 import io.dure.codec.FieldWriter;
+import io.dure.coordinator.Decision;
+import io.dure.coordinator.ProducerRef;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.nio.charset.StandardCharsets;
@@ -80,9 +82,9 @@ final class Scene {
     nowMs += ms;
   }
 
-  private void take(Decision decision) {
+  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
     decision.records().forEach(log::append);
-    for (Decision.Reply reply : decision.replies()) {
+    for (Decision.Reply<GroupAnswer> reply : decision.replies()) {
       assertThat(answers.put(reply.ticket(), reply.answer())).as("second answer").isNull();
     }
     if (!decision.records().isEmpty() || !decision.replies().isEmpty()) {
@@ -177,7 +179,7 @@ final class Scene {
   }
 
   private GroupAnswer only(GroupShard of, GroupCommand<?> query) {
-    Decision decision = of.decide(-1, query, now());
+    var decision = of.decide(-1, query, now());
     assertThat(decision.records()).isEmpty();
     return decision.replies().getFirst().answer();
   }

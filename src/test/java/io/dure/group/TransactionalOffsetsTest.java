@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
+import io.dure.coordinator.ProducerRef;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.util.List;

@@ -24,7 +24,7 @@ class TxnMemoryTest {
   private TxnShard shard = new TxnShard(TxnSettings.DEFAULTS, memory);
 
   private TxnAnswer ask(TxnCommand command) {
-    TxnDecision decision = shard.decide(1, command, NOW);
+    var decision = shard.decide(1, command, NOW);
     log.addAll(decision.records());
     return decision.replies().getFirst().answer();
   }

@@ -3,6 +3,8 @@ package io.dure.txn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Moment;
+import io.dure.coordinator.Decision;
+import io.dure.coordinator.ProducerRef;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,10 +43,10 @@ class TxnShardTest {
     return new Moment(nowMs, START_MS + nowMs);
   }
 
-  private void take(TxnDecision decision) {
+  private void take(Decision<TxnRecord, TxnAnswer, MarkerRequest> decision) {
     log.addAll(decision.records());
     decision.replies().forEach(r -> replies.put(r.ticket(), r.answer()));
-    orders.addAll(decision.orders());
+    orders.addAll(decision.effects());
   }
 
   private long tell(TxnCommand command) {

@@ -1,9 +1,11 @@
 package io.dure.broker.coordinator;
 
 import io.dure.base.Moment;
+import io.dure.coordinator.Decision;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
+import io.dure.runtime.partition.api.Partitions.KeyValue;
 
 /**
  * State machine of one coordinator, without I/O; its state is replayed from one partition. Its
@@ -23,7 +25,7 @@ public interface CoordinatorCore<C, A> {
   void replay(LogRecord record);
 
   /** Ends the replay; from now on the core decides commands. */
-  CoordinatorDecision<A> resume(Moment now, ClusterImage image);
+  Decision<KeyValue, A, Runnable> resume(Moment now, ClusterImage image);
 
   /**
    * True for a command that only reads committed state. No append is refused for it if another node
@@ -45,7 +47,7 @@ public interface CoordinatorCore<C, A> {
   /**
    * Decides a command. The reply to {@code ticket} is in the returned decision or in a later one.
    */
-  CoordinatorDecision<A> decide(long ticket, C command, Moment now);
+  Decision<KeyValue, A, Runnable> decide(long ticket, C command, Moment now);
 
   /**
    * Called when the marker of a transaction that wrote into this partition is committed. Markers
@@ -54,5 +56,5 @@ public interface CoordinatorCore<C, A> {
   default void ended(TxnMarker marker) {}
 
   /** Called about every 50 ms for timeouts; {@code image} is the newest that this node knows. */
-  CoordinatorDecision<A> tick(Moment now, ClusterImage image);
+  Decision<KeyValue, A, Runnable> tick(Moment now, ClusterImage image);
 }

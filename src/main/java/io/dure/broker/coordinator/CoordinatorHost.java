@@ -7,6 +7,7 @@ import io.dure.base.Moment;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
 import io.dure.codec.MalformedData;
+import io.dure.coordinator.Decision;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.RecordWalk;
 import io.dure.log.format.TxnMarker;
@@ -56,7 +57,6 @@ public final class CoordinatorHost<C, A> {
 
   private static final int REPLAY_BYTES = 1 << 20;
   private static final long PAUSE_AFTER_FAILURE_MS = 300;
-  private static final long OWN_TICKET = -1;
 
   /** Creates an empty core, once for each replay. */
   public interface CoreFactory<C, A> {
@@ -321,19 +321,19 @@ public final class CoordinatorHost<C, A> {
   /** Submits a command of the coordinator itself; dropped during the replay. */
   private void tell(C command) {
     if (phase == Phase.SERVING) {
-      decide(OWN_TICKET, command, Optional.empty());
+      decide(Decision.OWN_TICKET, command, Optional.empty());
     }
   }
 
   private void decide(long ticket, C command, Optional<VerifiedTransaction> pass) {
-    CoordinatorDecision<A> coordinatorDecision;
+    Decision<KeyValue, A, Runnable> decision;
     try {
-      coordinatorDecision = core.decide(ticket, command, now());
+      decision = core.decide(ticket, command, now());
     } catch (RuntimeException e) {
       startOver(command, e);
       return;
     }
-    applyDecision(coordinatorDecision, pass);
+    applyDecision(decision, pass);
   }
 
   /**
@@ -386,11 +386,12 @@ public final class CoordinatorHost<C, A> {
 
   // ---- decisions
 
-  private void applyDecision(CoordinatorDecision<A> decision) {
+  private void applyDecision(Decision<KeyValue, A, Runnable> decision) {
     applyDecision(decision, Optional.empty());
   }
 
-  private void applyDecision(CoordinatorDecision<A> decision, Optional<VerifiedTransaction> pass) {
+  private void applyDecision(
+      Decision<KeyValue, A, Runnable> decision, Optional<VerifiedTransaction> pass) {
     int deciding = life;
     for (List<KeyValue> batch : batches(decision.records())) {
       if (life == deciding && phase == Phase.SERVING) {
@@ -404,7 +405,7 @@ public final class CoordinatorHost<C, A> {
     for (Runnable effect : decision.effects()) {
       held.add(new Held(appendedBatches, effect));
     }
-    for (CoordinatorDecision.Reply<A> reply : decision.replies()) {
+    for (Decision.Reply<A> reply : decision.replies()) {
       held.add(new Held(appendedBatches, () -> reply(reply)));
     }
     runCommitted();
@@ -472,7 +473,7 @@ public final class CoordinatorHost<C, A> {
     }
   }
 
-  private void reply(CoordinatorDecision.Reply<A> reply) {
+  private void reply(Decision.Reply<A> reply) {
     Waiter<A> waiter = waiters.remove(reply.ticket());
     if (waiter == null) {
       return;

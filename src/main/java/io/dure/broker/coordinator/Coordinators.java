@@ -3,6 +3,7 @@ package io.dure.broker.coordinator;
 import io.dure.base.Clock;
 import io.dure.base.PartitionId;
 import io.dure.broker.request.Cluster;
+import io.dure.coordinator.CoordinatorCommand;
 import io.dure.log.format.TxnMarker;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
@@ -19,12 +20,13 @@ import java.util.function.Consumer;
 /**
  * The coordinators of one kind on this node: one {@link CoordinatorHost} for each partition of
  * their internal topic that this node leads. Callable from any thread; each host is confined to the
- * event loop of its partition.
+ * event loop of its partition. A subclass names the topic, the memory share and the core.
  *
  * @param <C> type of their commands
  * @param <A> type of their answers
  */
-public final class Coordinators<C, A> implements Partitions.LeadershipListener {
+public abstract class Coordinators<C extends CoordinatorCommand<?>, A>
+    implements Partitions.LeadershipListener {
   private final String topic;
   private final Cluster cluster;
   private final Clock clock;
@@ -36,7 +38,7 @@ public final class Coordinators<C, A> implements Partitions.LeadershipListener {
    * @param topic internal topic that stores their state
    * @param share the memory of all partitions of that topic together
    */
-  public Coordinators(
+  protected Coordinators(
       String topic,
       Cluster cluster,
       Clock clock,
@@ -53,23 +55,42 @@ public final class Coordinators<C, A> implements Partitions.LeadershipListener {
    * Submits a command to the coordinator of {@code id}. The reply comes exactly once, on {@code
    * caller}, possibly much later; it is NOT_COORDINATOR if the coordinator is not on this node.
    */
-  public void submit(String id, C command, Loop caller, Consumer<CoordinatorReply<A>> done) {
-    hostOf(id, caller, done, host -> host.submit(command, caller, done));
+  public <T extends A> void submit(
+      String id, CoordinatorCommand<T> command, Loop caller, Consumer<CoordinatorReply<T>> done) {
+    hostOf(id, caller, done, host -> host.submit(own(command), caller, typed(done)));
   }
 
   /** Like {@link #submit}, for the coordinator on the given partition. */
-  public void submit(int partition, C command, Loop caller, Consumer<CoordinatorReply<A>> done) {
-    host(Optional.of(partition), caller, done, host -> host.submit(command, caller, done));
+  public <T extends A> void submit(
+      int partition,
+      CoordinatorCommand<T> command,
+      Loop caller,
+      Consumer<CoordinatorReply<T>> done) {
+    host(
+        Optional.of(partition),
+        caller,
+        done,
+        host -> host.submit(own(command), caller, typed(done)));
   }
 
   /** Like {@link #submit}, but the resulting records become part of a producer's transaction. */
-  public void submit(
+  public <T extends A> void submit(
       String id,
-      C command,
+      CoordinatorCommand<T> command,
       VerifiedTransaction pass,
       Loop caller,
-      Consumer<CoordinatorReply<A>> done) {
-    hostOf(id, caller, done, host -> host.submit(command, pass, caller, done));
+      Consumer<CoordinatorReply<T>> done) {
+    hostOf(id, caller, done, host -> host.submit(own(command), pass, caller, typed(done)));
+  }
+
+  @SuppressWarnings("unchecked") // only the commands of this kind have its answers
+  private C own(CoordinatorCommand<? extends A> command) {
+    return (C) command;
+  }
+
+  @SuppressWarnings("unchecked") // a command's type says which answer it gets
+  private <T extends A> Consumer<CoordinatorReply<A>> typed(Consumer<CoordinatorReply<T>> done) {
+    return reply -> done.accept((CoordinatorReply<T>) reply);
   }
 
   /**

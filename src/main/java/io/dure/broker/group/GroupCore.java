@@ -5,15 +5,14 @@ import io.dure.base.MemoryAllowance;
 import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.broker.coordinator.CoordinatorCore;
-import io.dure.broker.coordinator.CoordinatorDecision;
 import io.dure.broker.coordinator.CoordinatorHost;
-import io.dure.group.Decision;
+import io.dure.coordinator.Decision;
+import io.dure.coordinator.ProducerRef;
 import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupRecord;
 import io.dure.group.GroupSettings;
 import io.dure.group.GroupShard;
-import io.dure.group.ProducerRef;
 import io.dure.group.RecordCodec;
 import io.dure.log.format.LogRecord;
 import io.dure.log.format.TxnMarker;
@@ -22,7 +21,6 @@ import io.dure.metadata.TopicImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -43,7 +41,6 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
           WireError.GROUP_ID_NOT_FOUND);
 
   private static final long TOPICS_CHECK_MS = 30_000;
-  private static final long OWN_TICKET = -1;
 
   private final GroupShard shard;
   private long nextTopicsCheckMs;
@@ -77,7 +74,7 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   }
 
   @Override
-  public CoordinatorDecision<GroupAnswer> resume(Moment now, ClusterImage image) {
+  public Decision<KeyValue, GroupAnswer, Runnable> resume(Moment now, ClusterImage image) {
     nextTopicsCheckMs = now.nowMs() + TOPICS_CHECK_MS;
     topicsSeen = image;
     return encoded(shard.resume(image, now));
@@ -104,23 +101,24 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
   }
 
   @Override
-  public CoordinatorDecision<GroupAnswer> decide(long ticket, GroupCommand<?> command, Moment now) {
+  public Decision<KeyValue, GroupAnswer, Runnable> decide(
+      long ticket, GroupCommand<?> command, Moment now) {
     return encoded(shard.decide(ticket, command, now));
   }
 
   @Override
-  public CoordinatorDecision<GroupAnswer> tick(Moment now, ClusterImage image) {
+  public Decision<KeyValue, GroupAnswer, Runnable> tick(Moment now, ClusterImage image) {
     if (!Identity.same(image, topicsSeen)) {
       if (!image.changedSince(topicsSeen).removedTopics().isEmpty()) {
         nextTopicsCheckMs = now.nowMs();
       }
       topicsSeen = image;
     }
-    CoordinatorDecision<GroupAnswer> coordinatorDecision =
+    Decision<KeyValue, GroupAnswer, Runnable> decision =
         encoded(shard.onImage(image, now)).and(encoded(shard.tick(now)));
     return now.nowMs() >= nextTopicsCheckMs
-        ? coordinatorDecision.and(forgetMissingTopics(now, image))
-        : coordinatorDecision;
+        ? decision.and(forgetMissingTopics(now, image))
+        : decision;
   }
 
   /**
@@ -128,22 +126,18 @@ final class GroupCore implements CoordinatorCore<GroupCommand<?>, GroupAnswer> {
    * periodic check finds the rest: topics deleted while this partition had no leader, and offsets
    * committed late for a deleted topic.
    */
-  private CoordinatorDecision<GroupAnswer> forgetMissingTopics(Moment now, ClusterImage image) {
+  private Decision<KeyValue, GroupAnswer, Runnable> forgetMissingTopics(
+      Moment now, ClusterImage image) {
     nextTopicsCheckMs = now.nowMs() + TOPICS_CHECK_MS;
     return decide(
-        OWN_TICKET,
+        Decision.OWN_TICKET,
         new GroupCommand.ForgetMissingTopics(name -> image.topic(name).map(TopicImage::id)),
         now);
   }
 
-  private static CoordinatorDecision<GroupAnswer> encoded(Decision decision) {
-    return new CoordinatorDecision<>(
-        decision.records().stream()
-            .map(record -> new KeyValue(RecordCodec.key(record), RecordCodec.value(record)))
-            .toList(),
-        decision.replies().stream()
-            .map(reply -> new CoordinatorDecision.Reply<>(reply.ticket(), reply.answer()))
-            .toList(),
-        List.of());
+  private static Decision<KeyValue, GroupAnswer, Runnable> encoded(
+      Decision<GroupRecord, GroupAnswer, Void> decision) {
+    return decision.encoded(
+        record -> new KeyValue(RecordCodec.key(record), RecordCodec.value(record)), _ -> {});
   }
 }

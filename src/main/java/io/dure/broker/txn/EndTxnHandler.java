@@ -3,9 +3,9 @@ package io.dure.broker.txn;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.coordinator.ProducerRef;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import io.dure.txn.ProducerRef;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.wire.WireError;
@@ -40,7 +40,7 @@ public final class EndTxnHandler implements Handler<EndTxnRequestData, EndTxnRes
       reply.send(refused(WireError.INVALID_REQUEST));
       return;
     }
-    transactions.submit(
+    transactions.submitWithProducerId(
         transactionalId,
         id -> command(request, context.version(), id),
         context.loop(),

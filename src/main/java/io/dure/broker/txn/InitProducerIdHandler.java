@@ -4,9 +4,9 @@ import io.dure.broker.request.Access;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.coordinator.ProducerRef;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
-import io.dure.txn.ProducerRef;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.wire.WireError;
@@ -48,7 +48,7 @@ public final class InitProducerIdHandler
     } else if (request.transactionalId() == null) {
       ids.take(context.loop(), id -> reply.send(idempotent(id)));
     } else {
-      transactions.submit(
+      transactions.submitWithProducerId(
           request.transactionalId(),
           id -> command(request, id),
           context.loop(),

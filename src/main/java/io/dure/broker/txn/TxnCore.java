@@ -2,21 +2,20 @@ package io.dure.broker.txn;
 
 import io.dure.base.Moment;
 import io.dure.broker.coordinator.CoordinatorCore;
-import io.dure.broker.coordinator.CoordinatorDecision;
 import io.dure.broker.coordinator.CoordinatorHost;
 import io.dure.broker.request.Cluster;
+import io.dure.coordinator.Decision;
 import io.dure.log.format.LogRecord;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.partition.api.Partitions.KeyValue;
+import io.dure.txn.MarkerRequest;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
-import io.dure.txn.TxnDecision;
+import io.dure.txn.TxnRecord;
 import io.dure.txn.TxnRecordCodec;
 import io.dure.txn.TxnSettings;
 import io.dure.txn.TxnShard;
 import io.dure.wire.WireError;
-import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Adapts a {@link TxnShard} to its {@link CoordinatorHost}: encodes and decodes its records, and
@@ -25,14 +24,14 @@ import java.util.stream.Stream;
  */
 final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
   private final TxnShard shard;
-  private final TxnMarkerSender courier;
+  private final TxnMarkerSender markerSender;
 
   TxnCore(
       TxnSettings settings,
       Cluster cluster,
       CoordinatorHost.CoordinatorContext<TxnCommand> context) {
     this.shard = new TxnShard(settings, context.memory());
-    this.courier =
+    this.markerSender =
         new TxnMarkerSender(cluster, context.epoch(), context.log().loop(), context.tell());
   }
 
@@ -46,7 +45,7 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
   }
 
   @Override
-  public CoordinatorDecision<TxnAnswer> resume(Moment now, ClusterImage image) {
+  public Decision<KeyValue, TxnAnswer, Runnable> resume(Moment now, ClusterImage image) {
     return encoded(shard.resume(now));
   }
 
@@ -65,30 +64,21 @@ final class TxnCore implements CoordinatorCore<TxnCommand, TxnAnswer> {
   }
 
   @Override
-  public CoordinatorDecision<TxnAnswer> decide(long ticket, TxnCommand command, Moment now) {
+  public Decision<KeyValue, TxnAnswer, Runnable> decide(
+      long ticket, TxnCommand command, Moment now) {
     return encoded(shard.decide(ticket, command, now));
   }
 
   @Override
-  public CoordinatorDecision<TxnAnswer> tick(Moment now, ClusterImage image) {
-    courier.tick();
+  public Decision<KeyValue, TxnAnswer, Runnable> tick(Moment now, ClusterImage image) {
+    markerSender.tick();
     return encoded(shard.tick(now));
   }
 
-  private CoordinatorDecision<TxnAnswer> encoded(TxnDecision decision) {
-    return new CoordinatorDecision<>(
-        decision.records().stream()
-            .map(record -> new KeyValue(TxnRecordCodec.key(record), TxnRecordCodec.value(record)))
-            .toList(),
-        decision.replies().stream()
-            .map(reply -> new CoordinatorDecision.Reply<>(reply.ticket(), reply.answer()))
-            .toList(),
-        carried(decision));
-  }
-
-  private List<Runnable> carried(TxnDecision decision) {
-    return decision.orders().isEmpty()
-        ? List.of()
-        : Stream.<Runnable>of(() -> courier.carry(decision.orders())).toList();
+  private Decision<KeyValue, TxnAnswer, Runnable> encoded(
+      Decision<TxnRecord, TxnAnswer, MarkerRequest> decision) {
+    return decision.encoded(
+        record -> new KeyValue(TxnRecordCodec.key(record), TxnRecordCodec.value(record)),
+        markerSender::carry);
   }
 }

@@ -1,7 +1,7 @@
 package io.dure.broker.txn;
 
 import io.dure.broker.coordinator.CoordinatorReply;
-import io.dure.txn.ProducerRef;
+import io.dure.coordinator.ProducerRef;
 import io.dure.txn.TxnAnswer;
 import io.dure.wire.WireError;
 

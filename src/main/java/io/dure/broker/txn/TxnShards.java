@@ -2,7 +2,6 @@ package io.dure.broker.txn;
 
 import io.dure.base.Clock;
 import io.dure.base.MemoryShare;
-import io.dure.base.PartitionId;
 import io.dure.broker.coordinator.CoordinatorReply;
 import io.dure.broker.coordinator.Coordinators;
 import io.dure.broker.request.Cluster;
@@ -10,14 +9,11 @@ import io.dure.broker.request.InternalTopics;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.loop.ShareReporter;
-import io.dure.runtime.partition.api.Partitions;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.txn.TxnSettings;
 import io.dure.wire.WireError;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -25,45 +21,31 @@ import java.util.function.Function;
  * The transaction coordinators of this node: one for each partition of {@code __transaction_state}
  * that this node leads. Callable from any thread.
  */
-public final class TxnShards implements Partitions.LeadershipListener {
+public final class TxnShards extends Coordinators<TxnCommand, TxnAnswer> {
   private static final String ADVICE =
       "Each partition has an equal part of the share. New transactional ids are rejected with"
           + " POLICY_VIOLATION, and then additional partitions of transactions. Reuse"
           + " transactional ids, lower transactional.id.expiration.ms, or give all brokers a"
           + " larger heap.";
 
-  private final Coordinators<TxnCommand, TxnAnswer> coordinators;
   private final ProducerIds ids;
 
   public TxnShards(
       Cluster cluster, TxnSettings settings, ProducerIds ids, MemoryAccounts memory, Clock clock) {
+    super(
+        InternalTopics.TRANSACTIONS,
+        cluster,
+        clock,
+        new ShareReporter(memory, MemoryShare.TRANSACTIONS, clock, ADVICE),
+        context -> new TxnCore(settings, cluster, context));
     this.ids = ids;
-    this.coordinators =
-        new Coordinators<>(
-            InternalTopics.TRANSACTIONS,
-            cluster,
-            clock,
-            new ShareReporter(memory, MemoryShare.TRANSACTIONS, clock, ADVICE),
-            context -> new TxnCore(settings, cluster, context));
-  }
-
-  /**
-   * Submits a command to the coordinator of its transactional id. The reply is NOT_COORDINATOR if
-   * the coordinator is not on this node.
-   */
-  public void submit(
-      String transactionalId,
-      TxnCommand command,
-      Loop caller,
-      Consumer<CoordinatorReply<TxnAnswer>> done) {
-    coordinators.submit(transactionalId, command, caller, done);
   }
 
   /**
    * Like {@link #submit}, for a command that may need a new producer id: if the coordinator answers
    * so, the command is submitted again with one.
    */
-  void submit(
+  void submitWithProducerId(
       String transactionalId,
       Function<OptionalLong, TxnCommand> command,
       Loop caller,
@@ -93,36 +75,5 @@ public final class TxnShards implements Partitions.LeadershipListener {
     } else {
       done.accept(new CoordinatorReply.Unavailable<>(WireError.COORDINATOR_LOAD_IN_PROGRESS));
     }
-  }
-
-  /** Like {@link #submit}, for the coordinator on the given partition. */
-  void submit(
-      int partition, TxnCommand command, Loop caller, Consumer<CoordinatorReply<TxnAnswer>> done) {
-    coordinators.submit(partition, command, caller, done);
-  }
-
-  /** The partition that stores a transactional id; empty while the topic does not exist. */
-  Optional<PartitionId> coordinatorOf(String transactionalId) {
-    return coordinators.coordinatorOf(transactionalId);
-  }
-
-  /** Indexes of the partitions whose coordinators are on this node. */
-  Set<Integer> here() {
-    return coordinators.here();
-  }
-
-  @Override
-  public void opened(PartitionId partition, int epoch, Partitions.LedPartition log) {
-    coordinators.opened(partition, epoch, log);
-  }
-
-  @Override
-  public void resigned(PartitionId partition, int epoch) {
-    coordinators.resigned(partition, epoch);
-  }
-
-  @Override
-  public void tick(PartitionId partition, long nowMs) {
-    coordinators.tick(partition, nowMs);
   }
 }

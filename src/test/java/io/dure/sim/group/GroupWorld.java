@@ -6,7 +6,7 @@ import io.dure.base.Moment;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.group.Decision;
+import io.dure.coordinator.Decision;
 import io.dure.group.GroupAnswer;
 import io.dure.group.GroupCommand;
 import io.dure.group.GroupRecord;
@@ -61,7 +61,7 @@ final class GroupWorld {
   private record Entry(byte[] key, Optional<byte[]> value) {}
 
   /** A decision, with the topics known when it was made. */
-  private record Uncommitted(Decision decision, Topics topics) {}
+  private record Uncommitted(Decision<GroupRecord, GroupAnswer, Void> decision, Topics topics) {}
 
   private record Undelivered(long atMs, long ticket, GroupAnswer answer, Topics topics) {}
 
@@ -314,7 +314,7 @@ final class GroupWorld {
   }
 
   private void takeCommit(GroupCommand.CommitOffsets commit) {
-    Decision decision = shard.decide(nextTicket++, commit, now());
+    var decision = shard.decide(nextTicket++, commit, now());
     var answer = (GroupAnswer.Committed) decision.replies().getFirst().answer();
     note(() -> commit + " is answered " + answer.errors());
     String fault = commits.fault(commit, answer);
@@ -326,7 +326,7 @@ final class GroupWorld {
     return new Moment(nowMs, 1_700_000_000_000L + nowMs);
   }
 
-  private void take(Decision decision) {
+  private void take(Decision<GroupRecord, GroupAnswer, Void> decision) {
     if (!decision.records().isEmpty() || !decision.replies().isEmpty()) {
       uncommitted.add(new Uncommitted(decision, topics()));
     }
@@ -336,7 +336,7 @@ final class GroupWorld {
     for (int i = 0; i < decisions; i++) {
       Uncommitted next = uncommitted.remove();
       next.decision().records().forEach(this::write);
-      for (Decision.Reply reply : next.decision().replies()) {
+      for (Decision.Reply<GroupAnswer> reply : next.decision().replies()) {
         long atMs = nowMs + rng.between(0, 100);
         underWay.add(new Undelivered(atMs, reply.ticket(), reply.answer(), next.topics()));
       }
@@ -447,7 +447,7 @@ final class GroupWorld {
   }
 
   private GroupAnswer.ConsumerDescribed described(GroupShard of) {
-    Decision decision = of.decide(-1, new GroupCommand.ConsumerDescribe(GROUP), now());
+    var decision = of.decide(-1, new GroupCommand.ConsumerDescribe(GROUP), now());
     return (GroupAnswer.ConsumerDescribed) decision.replies().getFirst().answer();
   }
 

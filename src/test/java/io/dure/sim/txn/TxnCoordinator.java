@@ -1,12 +1,12 @@
 package io.dure.sim.txn;
 
+import io.dure.coordinator.Decision;
 import io.dure.log.format.TxnMarker;
 import io.dure.sim.SimRng;
 import io.dure.txn.MarkerRequest;
 import io.dure.txn.NamedPartition;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
-import io.dure.txn.TxnDecision;
 import io.dure.txn.TxnRecord;
 import io.dure.txn.TxnSettings;
 import io.dure.txn.TxnShard;
@@ -128,7 +128,7 @@ final class TxnCoordinator {
       take(shard.decide(ticket, command, world.now()));
     }
 
-    void take(TxnDecision decision) {
+    void take(Decision<TxnRecord, TxnAnswer, MarkerRequest> decision) {
       log.addAll(decision.records());
       int all = log.size();
       decision
@@ -140,7 +140,7 @@ final class TxnCoordinator {
                       () ->
                           Optional.ofNullable(asked.remove(reply.ticket()))
                               .ifPresent(done -> done.accept(Optional.of(reply.answer()))))));
-      decision.orders().forEach(order -> held.add(new Held(all, () -> send(order))));
+      decision.effects().forEach(order -> held.add(new Held(all, () -> send(order))));
       release();
     }
 

@@ -1,5 +1,6 @@
 package io.dure.sim.txn;
 
+import io.dure.coordinator.ProducerRef;
 import io.dure.log.PartitionLog;
 import io.dure.log.format.BatchBuilder;
 import io.dure.log.format.ControlBatch;
@@ -14,7 +15,6 @@ import io.dure.log.settings.LogSettings;
 import io.dure.sim.SimDisk;
 import io.dure.sim.SimRng;
 import io.dure.sim.Violation;
-import io.dure.txn.ProducerRef;
 import io.dure.wire.WireError;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.dure.sim.txn;
 
+import io.dure.coordinator.ProducerRef;
 import io.dure.sim.SimRng;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.ProducerRef;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.wire.WireError;

@@ -1,13 +1,13 @@
 package io.dure.sim.txn;
 
 import io.dure.base.Moment;
+import io.dure.coordinator.ProducerRef;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
 import io.dure.sim.Simulation.Figures;
 import io.dure.sim.Trace;
 import io.dure.sim.Violation;
 import io.dure.txn.NamedPartition;
-import io.dure.txn.ProducerRef;
 import io.dure.txn.TxnAnswer;
 import io.dure.txn.TxnCommand;
 import io.dure.wire.WireError;
