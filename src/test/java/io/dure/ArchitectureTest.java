@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * must not touch. It guards the architecture and nothing else.
  */
 class ArchitectureTest {
-  private static final Set<String> DATA = Set.of("base", "codec", "log", "wire");
+  private static final Set<String> DATA = Set.of("base", "codec", "config", "log", "wire");
   private static final Set<String> PROTOCOL =
       Set.of(
           "security",
@@ -86,7 +87,10 @@ class ArchitectureTest {
           .withImportOption(location -> !location.matches(TEST_CLASSES))
           .importPackages("io.dure");
 
-  private static final String[] PROTOCOL_PACKAGES = packages(PROTOCOL);
+  /** The protocols, and the registry of settings that they read. */
+  private static final String[] PROTOCOL_PACKAGES =
+      Stream.concat(Stream.of(packages(PROTOCOL)), Stream.of("io.dure.config"))
+          .toArray(String[]::new);
 
   private static Map<String, Set<String>> arrows() {
     Map<String, Set<String>> arrows = new TreeMap<>();
@@ -111,7 +115,7 @@ class ArchitectureTest {
     // The console knows its node through two interfaces of its own that the server implements.
     arrows.put("doctor", Set.of("base"));
     arrows.put("pki", Set.of());
-    arrows.put("config", Set.of());
+    arrows.put("config", Set.of("base"));
     arrows.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
     arrows.put("server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "pki")));
     // No package may use compat, so that it can be deleted.
@@ -154,6 +158,17 @@ class ArchitectureTest {
             .check(DURE);
       }
     });
+  }
+
+  @Test
+  void onlyServerAndCliReadConfigurationFiles() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(packages(Set.of("server", "cli", "config.file")))
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.dure.config.file..")
+        .check(DURE);
   }
 
   private static String inner(String outer, String layer) {

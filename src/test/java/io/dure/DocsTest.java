@@ -2,11 +2,9 @@ package io.dure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ClientMetricsKeys;
-import io.dure.metadata.ConfigKey;
-import io.dure.metadata.GroupKeys;
-import io.dure.metadata.TopicSettings;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -369,9 +367,13 @@ class DocsTest {
 
   private static Set<String> declared() {
     Set<String> names = new HashSet<>(OTHERS);
-    Stream.of(BrokerKeys.all(), TopicSettings.all(), GroupKeys.all(), ClientMetricsKeys.all())
+    Stream.of(
+            Settings.of(Scope.BROKER),
+            Settings.of(Scope.TOPIC),
+            Settings.of(Scope.GROUP),
+            Settings.of(Scope.CLIENT_METRICS))
         .flatMap(Collection::stream)
-        .map(ConfigKey::name)
+        .map(Setting::key)
         .forEach(names::add);
     names.addAll(ProducerConfig.configNames());
     names.addAll(ConsumerConfig.configNames());

@@ -2,8 +2,8 @@ package io.dure.cli;
 
 import io.dure.base.Json;
 import io.dure.cli.ClientPath.End;
-import io.dure.config.ClientSettings;
-import io.dure.config.SettingsException;
+import io.dure.config.ConfigException;
+import io.dure.config.file.ClientSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -131,7 +131,7 @@ public final class ClusterOptions {
   private static Map<String, String> read(Path file) {
     try {
       return ClientSettings.read(file.toString(), System.getenv());
-    } catch (SettingsException e) {
+    } catch (ConfigException e) {
       throw new CommandException("cannot read --command-config " + file + ": " + e.getMessage());
     }
   }

@@ -2,7 +2,7 @@ package io.dure.controller;
 
 import io.dure.balance.ImbalanceTolerance;
 import io.dure.base.Check;
-import io.dure.metadata.BrokerKeys;
+import io.dure.config.BalanceKeys;
 import java.util.Map;
 
 /**
@@ -26,7 +26,11 @@ public record BalanceSettings(
     ImbalanceTolerance imbalanceTolerance,
     long weighEveryMs,
     long restMs) {
-  public static final BalanceSettings DEFAULTS = of(600_000, 4, 500);
+  public static final BalanceSettings DEFAULTS =
+      of(
+          BalanceKeys.BALANCE_GRACE_MS.parsedDefault(),
+          BalanceKeys.BALANCE_MOVES.parsedDefault(),
+          500);
 
   public BalanceSettings {
     Check.that(movesPerBroker > 0, "%d moves at a time", movesPerBroker);
@@ -60,23 +64,14 @@ public record BalanceSettings(
   /** These settings with those that were changed while the cluster ran. */
   BalanceSettings with(Map<String, String> changed) {
     return new BalanceSettings(
-        flag(changed, BrokerKeys.BALANCE, enabled),
-        Long.parseLong(
-            changed.getOrDefault(BrokerKeys.BALANCE_GRACE_MS, Long.toString(graceMs)).strip()),
-        Integer.parseInt(
-            changed
-                .getOrDefault(BrokerKeys.BALANCE_MOVES, Integer.toString(movesPerBroker))
-                .strip()),
-        flag(changed, BrokerKeys.BALANCE_PLACED, movePlaced)
-            || flag(changed, BrokerKeys.BALANCE_PLACED_BY_HAND, false),
+        BalanceKeys.BALANCE.in(changed).orElse(enabled),
+        BalanceKeys.BALANCE_GRACE_MS.in(changed).orElse(graceMs),
+        BalanceKeys.BALANCE_MOVES.in(changed).orElse(movesPerBroker),
+        BalanceKeys.BALANCE_PLACED.in(changed).orElse(movePlaced)
+            || BalanceKeys.BALANCE_PLACED_BY_HAND.get(changed),
         lookEveryMs,
         imbalanceTolerance,
         weighEveryMs,
         restMs);
-  }
-
-  private static boolean flag(Map<String, String> changed, String key, boolean otherwise) {
-    String value = changed.get(key);
-    return value == null ? otherwise : Boolean.parseBoolean(value.strip());
   }
 }

@@ -3,10 +3,9 @@ package io.dure.controller;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.NodeId;
+import io.dure.config.BalanceKeys;
 import io.dure.metadata.BrokerImage;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ConfigKey;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.wire.WireError;
@@ -67,14 +66,13 @@ final class BrokerUnregistration {
     new TreeMap<>(image.configs().of(resource))
         .forEach((key, _) ->
             records.add(new MetadataRecord.ConfigChanged(resource, key, Optional.empty())));
-    for (String key : List.of(BrokerKeys.DRAINED, BrokerKeys.DECOMMISSIONED)) {
-      List<String> listed =
-          new ArrayList<>(ConfigKey.items(image.configs().ofAllBrokers().getOrDefault(key, "")));
+    for (var setting : List.of(BalanceKeys.DRAINED, BalanceKeys.DECOMMISSIONED)) {
+      List<String> listed = new ArrayList<>(setting.get(image.configs().ofAllBrokers()));
       if (listed.remove(Integer.toString(node.value()))) {
         records.add(
             new MetadataRecord.ConfigChanged(
                 ConfigResource.ALL_BROKERS,
-                key,
+                setting.key(),
                 Optional.of(String.join(",", listed)).filter(rest -> !rest.isEmpty())));
       }
     }

@@ -2,12 +2,16 @@ package io.dure.controller;
 
 import io.dure.base.MemoryAllowance.Growth;
 import io.dure.base.NodeId;
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ClientMetricsKeys;
-import io.dure.metadata.ConfigKey;
+import io.dure.config.BalanceKeys;
+import io.dure.config.ClientMetricsKeys;
+import io.dure.config.GroupKeys;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
+import io.dure.config.ValueType;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.FeatureLevel;
-import io.dure.metadata.GroupKeys;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Changes settings, with the checks and the error messages of Apache Kafka's controller. The
@@ -70,8 +75,8 @@ final class ConfigChanges {
         changed(
             alteration,
             topic.configs(),
-            TopicSettings::find,
-            key -> context.inForce(Map.of()).text(key));
+            Scope.TOPIC,
+            setting -> context.inForce(Map.of()).layers(setting).getFirst().value());
     if (changed.refusal().isPresent()) {
       return changed.refusal().get();
     }
@@ -106,12 +111,7 @@ final class ConfigChanges {
       return stranger.get();
     }
     Map<String, String> before = context.image().configs().of(resource);
-    Changed changed =
-        changed(
-            alteration,
-            before,
-            key -> find(resource.kind(), key),
-            key -> find(resource.kind(), key).map(ConfigKey::defaultValue).orElse(""));
+    Changed changed = changed(alteration, before, scope(resource.kind()), Setting::defaultValue);
     Optional<CommandResult.Result> refusal =
         changed.refusal().or(() -> refusal(resource, before, changed.after()));
     if (refusal.isPresent()) {
@@ -167,11 +167,11 @@ final class ConfigChanges {
     return Optional.of(CommandResult.Result.refused(WireError.INVALID_REQUEST, reason));
   }
 
-  private static Optional<ConfigKey> find(ConfigResource.Kind kind, String key) {
+  private static Scope scope(ConfigResource.Kind kind) {
     return switch (kind) {
-      case BROKER -> BrokerKeys.find(key);
-      case CLIENT_METRICS -> ClientMetricsKeys.find(key);
-      case GROUP -> GroupKeys.find(key);
+      case BROKER -> Scope.BROKER;
+      case CLIENT_METRICS -> Scope.CLIENT_METRICS;
+      case GROUP -> Scope.GROUP;
     };
   }
 
@@ -180,8 +180,8 @@ final class ConfigChanges {
     Optional<String> reason =
         switch (resource.kind()) {
           case BROKER -> refusalOfBrokers(resource, before, after);
-          case CLIENT_METRICS -> ClientMetricsKeys.refusal(after);
-          case GROUP -> GroupKeys.refusal(after, context.settings().groups());
+          case CLIENT_METRICS -> ClientMetricsKeys.rejection(after);
+          case GROUP -> GroupKeys.rejection(after, context.settings().groups());
         };
     return reason.map(text ->
         CommandResult.Result.refused(
@@ -201,12 +201,12 @@ final class ConfigChanges {
   }
 
   private Optional<String> refusalOfNumbers(String key, String value) {
-    if (!key.equals(BrokerKeys.DRAINED) && !key.equals(BrokerKeys.DECOMMISSIONED)) {
+    if (!key.equals(BalanceKeys.DRAINED.key()) && !key.equals(BalanceKeys.DECOMMISSIONED.key())) {
       return Optional.empty();
     }
     List<String> known =
         context.image().brokers().stream().map(each -> "" + each.node().value()).toList();
-    return ConfigKey.items(value).stream()
+    return ValueType.items(value).stream()
         .filter(number -> !known.contains(number))
         .findFirst()
         .map(number -> "%s names broker %s, which is not registered".formatted(key, number));
@@ -215,18 +215,19 @@ final class ConfigChanges {
   private Optional<String> refusalOfBrokers(
       ConfigResource resource, Map<String, String> before, Map<String, String> after) {
     for (Map.Entry<String, String> config : after.entrySet()) {
-      Optional<ConfigKey> key = BrokerKeys.find(config.getKey());
+      Optional<Setting<?>> key = Settings.find(Scope.BROKER, config.getKey());
       if (key.isEmpty()) {
         return Optional.of(
             "Cannot update these configs dynamically: ["
                 + config.getKey()
                 + "]; set it in the node's own configuration and start it again");
       }
-      Optional<String> refusal = key.get().refusal(config.getValue());
+      Optional<String> refusal = key.get().rejection(config.getValue());
       if (refusal.isPresent()) {
         return refusal;
       }
-      if (BrokerKeys.isOfAllOnly(config.getKey()) && !resource.equals(ConfigResource.ALL_BROKERS)) {
+      if (key.get().is(Setting.Trait.CLUSTER_WIDE)
+          && !resource.equals(ConfigResource.ALL_BROKERS)) {
         return Optional.of(
             config.getKey()
                 + " is the whole cluster's: set it for all brokers (the default entity)");
@@ -236,12 +237,11 @@ final class ConfigChanges {
         return stranger;
       }
     }
+    String minInSync = TopicKeys.MIN_INSYNC_REPLICAS.key();
     boolean quorumOfOne =
-        after.containsKey(BrokerKeys.MIN_INSYNC_REPLICAS)
+        after.containsKey(minInSync)
             && !resource.equals(ConfigResource.ALL_BROKERS)
-            && !after
-                .get(BrokerKeys.MIN_INSYNC_REPLICAS)
-                .equals(before.get(BrokerKeys.MIN_INSYNC_REPLICAS));
+            && !after.get(minInSync).equals(before.get(minInSync));
     return quorumOfOne
         ? Optional.of(
             "Broker-level min.insync.replicas cannot be altered: every broker must count alike;"
@@ -252,16 +252,11 @@ final class ConfigChanges {
   /** The settings after the changes, or the reason why a change is impossible. */
   private record Changed(Map<String, String> after, Optional<CommandResult.Result> refusal) {}
 
-  private interface Keys {
-    Optional<ConfigKey> find(String key);
-  }
-
-  private interface Values {
-    String of(String key);
-  }
-
   private static Changed changed(
-      Command.Alteration alteration, Map<String, String> before, Keys keys, Values otherwise) {
+      Command.Alteration alteration,
+      Map<String, String> before,
+      Scope scope,
+      Function<Setting<?>, String> otherwise) {
     Map<String, String> after = new TreeMap<>();
     if (!alteration.replace()) {
       after.putAll(before);
@@ -272,9 +267,9 @@ final class ConfigChanges {
         case SET -> after.put(key, change.value());
         case DELETE -> after.remove(key);
         case APPEND, SUBTRACT -> {
-          boolean isList =
-              keys.find(key).filter(k -> k.kind() instanceof ConfigKey.Kind.ListOf).isPresent();
-          if (!isList) {
+          Optional<Setting<?>> list =
+              Settings.find(scope, key).filter(each -> each.type().code() == ValueType.Code.LIST);
+          if (list.isEmpty()) {
             return new Changed(
                 after,
                 Optional.of(
@@ -286,7 +281,7 @@ final class ConfigChanges {
                             + key
                             + " because its type is not LIST.")));
           }
-          String old = after.getOrDefault(key, otherwise.of(key));
+          String old = after.getOrDefault(key, otherwise.apply(list.get()));
           after.put(key, merged(old, change));
         }
       }
@@ -295,8 +290,8 @@ final class ConfigChanges {
   }
 
   private static String merged(String old, Command.ConfigChange change) {
-    List<String> items = new ArrayList<>(ConfigKey.items(old));
-    for (String item : ConfigKey.items(change.value())) {
+    List<String> items = new ArrayList<>(ValueType.items(old));
+    for (String item : ValueType.items(change.value())) {
       if (change.change() == Command.Change.SUBTRACT) {
         items.remove(item);
       } else if (!items.contains(item)) {

@@ -5,6 +5,7 @@ import io.dure.base.Incarnation;
 import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.MetadataRecord;
@@ -186,7 +187,7 @@ final class ControllerContext {
   }
 
   int minInSync(Map<String, String> topicConfigs) {
-    return inForce(topicConfigs).intValue(TopicSettings.MIN_INSYNC_REPLICAS);
+    return inForce(topicConfigs).get(TopicKeys.MIN_INSYNC_REPLICAS);
   }
 
   /** The settings in force for a topic with these settings of its own. */

@@ -1,7 +1,7 @@
 package io.dure.controller;
 
 import io.dure.base.Check;
-import io.dure.metadata.GroupKeys;
+import io.dure.config.GroupKeys;
 import java.util.Map;
 
 /**

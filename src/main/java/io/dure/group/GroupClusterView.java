@@ -3,14 +3,14 @@ package io.dure.group;
 import io.dure.base.Identity;
 import io.dure.base.MemoryAllowance;
 import io.dure.base.NodeId;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.GroupKeys;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.GroupEnvironment;
 import io.dure.group.consumer.TopicRefresh;
 import io.dure.group.consumer.Topics;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.GroupKeys;
 import java.util.Map;
 
 /**
@@ -64,30 +64,23 @@ final class GroupClusterView {
     return own.isEmpty()
         ? all
         : all.withTimes(
-                number(own, GroupKeys.SESSION_TIMEOUT_MS, all.sessionMs()),
-                number(own, GroupKeys.HEARTBEAT_INTERVAL_MS, all.heartbeatMs()))
+                GroupKeys.SESSION_TIMEOUT_MS.in(own).orElse(all.sessionMs()),
+                GroupKeys.HEARTBEAT_INTERVAL_MS.in(own).orElse(all.heartbeatMs()))
             .withAssignmentInterval(
-                number(own, GroupKeys.ASSIGNMENT_INTERVAL_MS, all.assignmentIntervalMs()));
+                GroupKeys.ASSIGNMENT_INTERVAL_MS.in(own).orElse(all.assignmentIntervalMs()));
   }
 
   private ConsumerSettings ofAllGroups() {
     ConsumerSettings started = settings.consumer();
     int intervalMs =
-        (int)
-            image
-                .configs()
-                .inForce(self, BrokerKeys.ASSIGNMENT_INTERVAL_MS, started.assignmentIntervalMs());
+        image
+            .configs()
+            .inForce(
+                self,
+                CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS,
+                started.assignmentIntervalMs());
     return intervalMs == started.assignmentIntervalMs()
         ? started
         : started.withAssignmentInterval(intervalMs);
-  }
-
-  /** Values are checked before they are stored. One that is no number all the same is ignored. */
-  private static int number(Map<String, String> own, String key, int otherwise) {
-    try {
-      return Integer.parseInt(own.getOrDefault(key, Integer.toString(otherwise)));
-    } catch (NumberFormatException _) {
-      return otherwise;
-    }
   }
 }

@@ -2,6 +2,8 @@ package io.dure.metadata;
 
 import io.dure.base.NodeId;
 import io.dure.base.SortedTree;
+import io.dure.config.BalanceKeys;
+import io.dure.config.Setting;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -29,12 +31,12 @@ public final class ConfigsImage {
 
   private ConfigsImage(SortedTree<ConfigResource, Entry> entries) {
     this.entries = entries;
-    this.leaving = listed(BrokerKeys.DECOMMISSIONED);
-    this.drained = listed(BrokerKeys.DRAINED);
+    this.leaving = listed(BalanceKeys.DECOMMISSIONED);
+    this.drained = listed(BalanceKeys.DRAINED);
   }
 
-  private Set<String> listed(String key) {
-    return Set.copyOf(ConfigKey.items(ofAllBrokers().getOrDefault(key, "")));
+  private Set<String> listed(Setting<List<String>> setting) {
+    return Set.copyOf(setting.get(ofAllBrokers()));
   }
 
   /** Whether the broker is being decommissioned. */
@@ -63,13 +65,11 @@ public final class ConfigsImage {
   }
 
   /**
-   * The number in force for this broker: its own setting, or else that of all brokers, or else
+   * The effective value for this broker: its own setting, or else that of all brokers, or else
    * {@code started}.
    */
-  public long inForce(NodeId node, String key, long started) {
-    String own = ofBroker(node).get(key);
-    String set = own == null ? ofAllBrokers().get(key) : own;
-    return set == null ? started : Long.parseLong(set.strip());
+  public <T> T inForce(NodeId node, Setting<T> setting, T started) {
+    return setting.in(ofBroker(node)).or(() -> setting.in(ofAllBrokers())).orElse(started);
   }
 
   /** The names of all resources of that kind that have a setting, sorted. */

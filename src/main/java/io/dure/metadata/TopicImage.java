@@ -1,6 +1,7 @@
 package io.dure.metadata;
 
 import io.dure.base.TopicId;
+import io.dure.config.TopicKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ public record TopicImage(
   }
 
   static int commitQuorum(Map<String, String> configs, int replicas) {
-    int wanted = TopicSettings.of(configs).intValue(TopicSettings.MIN_INSYNC_REPLICAS);
+    int wanted = TopicKeys.MIN_INSYNC_REPLICAS.get(configs);
     return Math.min(replicas, Math.max(replicas / 2 + 1, wanted));
   }
 

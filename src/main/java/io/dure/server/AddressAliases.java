@@ -1,6 +1,9 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.ValueType;
 import java.util.Map;
 import java.util.Optional;
 
@@ -10,8 +13,8 @@ import java.util.Optional;
  * precedence over them.
  */
 final class AddressAliases {
-  private static final String LISTENERS = Settings.LISTENERS.key();
-  private static final String ADVERTISED = Settings.ADVERTISED_LISTENERS.key();
+  private static final String LISTENERS = NodeKeys.LISTENERS.key();
+  private static final String ADVERTISED = NodeKeys.ADVERTISED_LISTENERS.key();
 
   private AddressAliases() {}
 
@@ -50,9 +53,7 @@ final class AddressAliases {
   private static String address(String host, String portKey, Optional<String> port, Endpoint usual)
       throws ConfigException {
     int number =
-        port.isPresent()
-            ? Setting.number(portKey, "", 0, 65_535, 0, "").read(port.get())
-            : usual.port();
+        port.isPresent() ? ValueType.int32(0, 65_535).read(portKey, port.get()) : usual.port();
     return new Endpoint(host, number).toString();
   }
 }

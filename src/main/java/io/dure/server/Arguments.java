@@ -1,7 +1,11 @@
 package io.dure.server;
 
-import io.dure.config.SettingsException;
-import io.dure.config.SettingsFile;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.file.SettingsFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,15 +45,15 @@ final class Arguments {
 
   private static final Map<String, String> FLAGS =
       Map.of(
-          "--node", Settings.NODE_ID.key(),
-          "--listen", Settings.LISTENERS.key(),
-          "--advertise", Settings.ADVERTISED_LISTENERS.key(),
-          "--data", Settings.LOG_DIRS.key(),
-          "--cluster", Settings.CLUSTER.key(),
-          "--join", Settings.JOIN.key(),
-          "--secure", SecureSettings.SECURE.key(),
-          "--token", SecureSettings.JOIN_TOKEN.key(),
-          "--console", Settings.CONSOLE.key());
+          "--node", NodeKeys.NODE_ID.key(),
+          "--listen", NodeKeys.LISTENERS.key(),
+          "--advertise", NodeKeys.ADVERTISED_LISTENERS.key(),
+          "--data", NodeKeys.LOG_DIRS.key(),
+          "--cluster", NodeKeys.CLUSTER.key(),
+          "--join", NodeKeys.JOIN.key(),
+          "--secure", SecurityKeys.SECURE.key(),
+          "--token", SecurityKeys.JOIN_TOKEN.key(),
+          "--console", NodeKeys.CONSOLE.key());
 
   /** The character that the JVM puts for each byte that the locale cannot decode. */
   private static final char UNREADABLE = '\ufffd';
@@ -68,14 +72,14 @@ final class Arguments {
 
   static String help() {
     var text = new StringBuilder(HELP);
-    for (Setting<?> setting : Settings.ALL) {
+    for (Setting<?> setting : Settings.STARTUP) {
       text.append(
           "  %s=%s  (%s%s)%n      %s%n"
               .formatted(
                   setting.key(),
-                  setting.defaultValue(),
-                  setting.range(),
-                  setting.unit().isEmpty() ? "" : " " + setting.unit(),
+                  Config.defaultOf(setting),
+                  setting.type().range(),
+                  setting.type().unit().isEmpty() ? "" : " " + setting.type().unit(),
                   setting.text()));
     }
     return text.toString();
@@ -146,7 +150,7 @@ final class Arguments {
   private static Map<String, String> read(String flag, String file) throws ConfigException {
     try {
       return SettingsFile.read(file);
-    } catch (SettingsException e) {
+    } catch (ConfigException e) {
       throw new ConfigException("cannot read %s %s: %s".formatted(flag, file, e.getMessage()));
     }
   }

@@ -1,6 +1,10 @@
 package io.dure.server;
 
-import io.dure.config.SettingValues;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SaslKeys;
+import io.dure.config.TlsKeys;
+import io.dure.config.file.SettingValues;
 import io.dure.server.KafkaListeners.Listener;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +32,7 @@ final class BitnamiSecurity {
   private static final Pattern OF_TOOLS =
       Pattern.compile("KAFKA_CLIENT_(LISTENER_NAME|SASL_MECHANISM)");
 
-  private static final String MECHANISMS = LoginServerSettings.ENABLED_MECHANISMS.key();
+  private static final String MECHANISMS = SaslKeys.ENABLED_MECHANISMS.key();
   private static final String JAAS_FILE = "kafka_jaas.conf";
   private static final String MODULES = "org.apache.kafka.common.security.";
 
@@ -127,7 +131,7 @@ final class BitnamiSecurity {
       }
     }
     if (!clients.isEmpty() && settings.getOrDefault(MECHANISMS, "").contains("SCRAM")) {
-      settings.putIfAbsent(InitialUsers.SETTING.key(), InitialUsers.text(clients));
+      settings.putIfAbsent(NodeKeys.CREATE_USERS.key(), InitialUsers.text(clients));
     }
   }
 
@@ -143,7 +147,7 @@ final class BitnamiSecurity {
       var options = new LinkedHashMap<String, String>();
       own.forEach(
           (user, password) -> options.putAll(Map.of("username", user, "password", password)));
-      String key = listener.prefix() + mechanism + "." + LoginServerSettings.JAAS.key();
+      String key = listener.prefix() + mechanism + "." + SaslKeys.JAAS.key();
       if (mechanism.equals("plain")) {
         clients.forEach((user, password) -> options.put("user_" + user, password));
         own.forEach((user, password) -> options.put("user_" + user, password));
@@ -227,7 +231,7 @@ final class BitnamiSecurity {
   /** The image requires client certificates by default; that has no effect on SASL listeners. */
   private void addClientAuth(Map<String, String> settings, List<Listener> tls)
       throws ConfigException {
-    String key = TlsServerSettings.CLIENT_AUTH.key();
+    String key = TlsKeys.CLIENT_AUTH.key();
     Optional<String> general = value("KAFKA_TLS_CLIENT_AUTH");
     if (general.isPresent() || tls.stream().anyMatch(each -> !each.protocol().hasLogins())) {
       settings.putIfAbsent(key, general.orElse("required").toLowerCase(Locale.ROOT));

@@ -1,5 +1,6 @@
 package io.dure.server;
 
+import io.dure.config.ConfigException;
 import io.dure.net.BrokerRights;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.tls.Tls;

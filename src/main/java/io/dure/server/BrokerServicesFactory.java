@@ -4,6 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.Rng;
 import io.dure.broker.BrokerServices;
 import io.dure.broker.NodeCluster;
+import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.Audit;
 import io.dure.broker.request.BrokerConfig;
 import io.dure.broker.request.BrokerSettings;
@@ -11,14 +12,22 @@ import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.DataVolume;
 import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.TlsStores;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.NetworkKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.StorageKeys;
 import io.dure.group.GroupSettings;
 import io.dure.group.consumer.ConsumerSettings;
+import io.dure.group.consumer.MigrationPolicy;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.Loop;
 import io.dure.txn.TxnSettings;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 
@@ -50,16 +59,17 @@ final class BrokerServicesFactory {
         groupSettings(config),
         txnSettings(config),
         configs(config),
-        config.get(Settings.TELEMETRY_MAX_BYTES),
+        config.get(NetworkKeys.TELEMETRY_MAX_BYTES),
         volume(config),
         new LogbackLoggers(),
         audit,
-        AuthorizerServerSettings.authorizer(config),
+        config.authorizer(),
         openToAll,
         joinTokens,
         authorities,
         tlsStores,
-        QuotaServerSettings.window(config),
+        new QuotaWindow(
+            config.get(NetworkKeys.QUOTA_SAMPLES), config.get(NetworkKeys.QUOTA_SAMPLE_SECONDS)),
         node.memory(),
         clock,
         rng,
@@ -68,7 +78,7 @@ final class BrokerServicesFactory {
   }
 
   private static DataVolume volume(Config config) {
-    var folder = new File(config.get(Settings.LOG_DIRS)).getAbsoluteFile();
+    var folder = new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile();
     return new DataVolume() {
       @Override
       public String path() {
@@ -89,64 +99,65 @@ final class BrokerServicesFactory {
 
   private static BrokerSettings brokerSettings(Config config) {
     return new BrokerSettings(
-        config.get(Settings.AUTO_CREATE_TOPICS),
-        config.get(Settings.DELETE_TOPICS),
+        config.get(StorageKeys.AUTO_CREATE_TOPICS),
+        config.get(StorageKeys.DELETE_TOPICS),
         config.topicDefaults(),
         // The length of a response must stay below 2 GiB, with everything around the records.
-        Math.min(config.get(Settings.FETCH_MAX_BYTES), 1 << 30),
-        config.isGiven(Settings.READ_NEARBY) && config.get(Settings.READ_NEARBY),
-        config.get(Settings.FETCH_SESSIONS),
-        config.get(GroupServerSettings.OFFSETS_PARTITIONS),
-        config.get(TransactionServerSettings.TRANSACTION_PARTITIONS));
+        Math.min(config.get(NetworkKeys.FETCH_MAX_BYTES), 1 << 30),
+        config.isGiven(NetworkKeys.READ_NEARBY) && config.get(NetworkKeys.READ_NEARBY),
+        config.get(NetworkKeys.FETCH_SESSIONS),
+        config.get(CoordinatorKeys.OFFSETS_PARTITIONS),
+        config.get(CoordinatorKeys.TRANSACTION_PARTITIONS));
   }
 
   private static TxnSettings txnSettings(Config config) {
     return TxnSettings.DEFAULTS.with(
-        config.get(TransactionServerSettings.TRANSACTION_MAX_TIMEOUT_MS),
-        config.get(TransactionServerSettings.TRANSACTIONAL_ID_EXPIRATION_MS),
-        config.get(TransactionServerSettings.TRANSACTIONAL_ID_CHECK_MS));
+        config.get(CoordinatorKeys.TRANSACTION_MAX_TIMEOUT_MS),
+        config.get(CoordinatorKeys.TRANSACTIONAL_ID_EXPIRATION_MS),
+        config.get(CoordinatorKeys.TRANSACTIONAL_ID_CHECK_MS));
   }
 
   private static GroupSettings groupSettings(Config config) {
     GroupSettings defaults = GroupSettings.DEFAULTS;
     return new GroupSettings(
-        config.get(GroupServerSettings.GROUP_MIN_SESSION_MS),
-        config.get(GroupServerSettings.GROUP_MAX_SESSION_MS),
-        config.get(GroupServerSettings.GROUP_INITIAL_DELAY_MS),
+        config.get(CoordinatorKeys.GROUP_MIN_SESSION_MS),
+        config.get(CoordinatorKeys.GROUP_MAX_SESSION_MS),
+        config.get(CoordinatorKeys.GROUP_INITIAL_DELAY_MS),
         defaults.newMemberJoinMs(),
-        config.get(GroupServerSettings.GROUP_MAX_SIZE),
+        config.get(CoordinatorKeys.GROUP_MAX_SIZE),
         defaults.maxGroups(),
         defaults.maxSubscriptionBytes(),
         defaults.maxGroupRecordBytes(),
-        config.get(GroupServerSettings.OFFSET_METADATA_MAX),
-        config.get(GroupServerSettings.OFFSETS_RETENTION_MINUTES) * 60_000L,
-        config.get(GroupServerSettings.OFFSETS_RETENTION_CHECK_MS),
+        config.get(CoordinatorKeys.OFFSET_METADATA_MAX),
+        config.get(CoordinatorKeys.OFFSETS_RETENTION_MINUTES) * 60_000L,
+        config.get(CoordinatorKeys.OFFSETS_RETENTION_CHECK_MS),
         new ConsumerSettings(
-            config.get(GroupServerSettings.CONSUMER_SESSION_MS),
-            config.get(GroupServerSettings.CONSUMER_HEARTBEAT_MS),
+            config.get(CoordinatorKeys.CONSUMER_SESSION_MS),
+            config.get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
             defaults.consumer().settlingHeartbeatMs(),
-            config.get(GroupServerSettings.CONSUMER_MAX_SIZE),
-            config.get(GroupServerSettings.CONSUMER_ASSIGNORS),
+            config.get(CoordinatorKeys.CONSUMER_MAX_SIZE),
+            config.get(CoordinatorKeys.CONSUMER_ASSIGNORS),
             defaults.consumer().maxRegexChars(),
-            config.get(GroupServerSettings.CONSUMER_ASSIGNMENT_INTERVAL_MS),
-            config.get(GroupServerSettings.CONSUMER_MIGRATION),
+            config.get(CoordinatorKeys.CONSUMER_ASSIGNMENT_INTERVAL_MS),
+            MigrationPolicy.valueOf(
+                config.get(CoordinatorKeys.CONSUMER_MIGRATION).toUpperCase(Locale.ROOT)),
             new ConsumerSettings.Bounds(
-                config.get(GroupServerSettings.CONSUMER_MIN_SESSION_MS),
-                config.get(GroupServerSettings.CONSUMER_MAX_SESSION_MS),
-                config.get(GroupServerSettings.CONSUMER_MIN_HEARTBEAT_MS),
-                config.get(GroupServerSettings.CONSUMER_MAX_HEARTBEAT_MS))));
+                config.get(CoordinatorKeys.CONSUMER_MIN_SESSION_MS),
+                config.get(CoordinatorKeys.CONSUMER_MAX_SESSION_MS),
+                config.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS),
+                config.get(CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS))));
   }
 
   /** The settings as DescribeConfigs returns them. */
   private static List<BrokerConfig> configs(Config config) {
     var configs = new ArrayList<BrokerConfig>();
-    for (Setting<?> setting : Settings.ALL) {
+    for (Setting<?> setting : Settings.STARTUP) {
       configs.add(
           new BrokerConfig(
               setting.key(),
               config.textOf(setting),
               !config.isGiven(setting),
-              setting.type().code(),
+              setting.type().code().id(),
               setting.text()));
     }
     return configs;

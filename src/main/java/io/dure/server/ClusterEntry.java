@@ -3,6 +3,8 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.net.PeerRejections;
 import io.dure.net.SocketLoop;
 import io.dure.server.VoterConfig.Voter;
@@ -89,7 +91,7 @@ final class ClusterEntry {
     addresses = membership.addresses();
     onlyVoterCheck =
         membership.onlyVoterCheck(
-            config, List.of(identity.address(), config.get(Settings.LISTENERS)));
+            config, List.of(identity.address(), config.get(NodeKeys.LISTENERS)));
     Optional<VoterConfig> voters = config.voters();
     if (voters.isPresent()) {
       var ofList = new VoterMembership(voters.get(), meta);

@@ -1,7 +1,17 @@
 package io.dure.server;
 
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ConfigKey;
+import io.dure.config.ConfigException;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.NetworkKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.OAuthKeys;
+import io.dure.config.SaslKeys;
+import io.dure.config.SecurityKeys;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.TlsKeys;
+import io.dure.config.ValueType;
+import io.dure.security.Authorizer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +28,7 @@ import java.util.stream.Collectors;
  */
 final class Config {
   private final Map<String, String> given;
-  private final Map<Setting<?>, Object> values;
+  private final Map<String, Object> values;
   private final Map<String, String> topicDefaults;
   private final List<String> withoutEffect;
   private final List<String> notices;
@@ -41,7 +51,7 @@ final class Config {
 
   private Config(
       Map<String, String> given,
-      Map<Setting<?>, Object> values,
+      Map<String, Object> values,
       Map<String, String> topicDefaults,
       List<String> withoutEffect,
       List<String> notices,
@@ -61,7 +71,7 @@ final class Config {
     List<String> notices = new ArrayList<>();
     Map<String, String> asGiven =
         VoterSettings.prepare(LimitedSettings.limit(written, notices::add));
-    var values = new HashMap<Setting<?>, Object>();
+    var values = new HashMap<String, Object>();
     var kafka = new KafkaListeners(asGiven);
     var read = new HashSet<String>();
     List<ListenerConfig> listeners = new ArrayList<>();
@@ -70,35 +80,36 @@ final class Config {
     }
     Optional<VoterConfig> voters = VoterSettings.read(asGiven, kafka, read);
     var given = new HashMap<>(asGiven);
-    given.computeIfPresent(Settings.LISTENERS.key(), (_, _) -> text(kafka.all()));
+    given.computeIfPresent(NodeKeys.LISTENERS.key(), (_, _) -> text(kafka.all()));
     listeners.getFirst().tls().ifPresent(tls -> given.putAll(tls.ssl()));
     var rest = new HashMap<>(asGiven);
     rest.keySet().removeAll(read);
     kafka.leftOut().forEach(each -> rest.keySet().removeIf(key -> key.startsWith(each.prefix())));
-    values.put(Settings.LISTENERS, listeners.getFirst().address());
+    values.put(NodeKeys.LISTENERS.key(), listeners.getFirst().address());
     listeners
         .getFirst()
         .advertised()
-        .ifPresent(address -> values.put(Settings.ADVERTISED_LISTENERS, address));
-    for (Setting<?> setting : Settings.ALL) {
+        .ifPresent(address -> values.put(NodeKeys.ADVERTISED_LISTENERS.key(), address));
+    for (Setting<?> setting : Settings.STARTUP) {
       if (isOfListeners(setting)) {
         continue;
       }
       String value = given.get(setting.key());
-      if (AuthorizerServerSettings.hasEffect(setting, given)) {
+      if (hasEffect(setting, given)) {
         rest.remove(setting.key());
       }
-      if (value != null || !setting.defaultValue().isEmpty()) {
-        values.put(setting, setting.read(value == null ? setting.defaultValue() : value));
+      if (value != null || !defaultOf(setting).isEmpty()) {
+        values.put(setting.key(), setting.read(value == null ? defaultOf(setting) : value));
       }
     }
-    rest.remove(Settings.LISTENERS.key());
-    rest.remove(Settings.ADVERTISED_LISTENERS.key());
+    values.put(NodeKeys.LOG_DIRS.key(), DataLocation.read(given));
+    rest.remove(NodeKeys.LISTENERS.key());
+    rest.remove(NodeKeys.ADVERTISED_LISTENERS.key());
     raiseDefaultHeartbeat(given, values);
     rest.keySet().removeAll(LARGER_UNITS.keySet());
-    rest.keySet().removeAll(BrokerKeys.topicDefaultsByKey().keySet());
+    Settings.TOPIC_DEFAULTS.forEach(setting -> rest.remove(setting.key()));
     List<String> withoutEffect = List.of();
-    if (!asGiven.containsKey(Settings.LISTENERS.key())) {
+    if (!asGiven.containsKey(NodeKeys.LISTENERS.key())) {
       AdvertisedAddress.unreachableByDefault(listeners.getFirst()).ifPresent(notices::add);
     }
     if (voters.isEmpty() && !kafka.leftOut().isEmpty()) {
@@ -118,11 +129,25 @@ final class Config {
 
   /** Settings that {@link ListenerSettings} reads, for each listener anew. */
   private static boolean isOfListeners(Setting<?> setting) {
-    return setting.equals(Settings.LISTENERS)
-        || setting.equals(Settings.ADVERTISED_LISTENERS)
-        || TlsServerSettings.has(setting)
-        || LoginServerSettings.OF_KAFKA.contains(setting)
-        || TokenServerSettings.OF_KAFKA.contains(setting);
+    return setting.equals(NodeKeys.LISTENERS)
+        || setting.equals(NodeKeys.ADVERTISED_LISTENERS)
+        || TlsKeys.KEYS.settings().contains(setting)
+        || SaslKeys.KEYS.settings().contains(setting)
+        || OAuthKeys.KEYS.settings().contains(setting);
+  }
+
+  /** False for a setting of ACLs that is given without an authorizer. */
+  private static boolean hasEffect(Setting<?> setting, Map<String, String> given) {
+    boolean isOfAcls =
+        setting.equals(SecurityKeys.SUPER_USERS) || setting.equals(SecurityKeys.ALLOW_EVERYONE);
+    return !isOfAcls || !given.getOrDefault(SecurityKeys.AUTHORIZER.key(), "").isBlank();
+  }
+
+  /** The default on this machine. */
+  static String defaultOf(Setting<?> setting) {
+    return setting.equals(NetworkKeys.LOOPS)
+        ? Integer.toString(Math.max(1, Runtime.getRuntime().availableProcessors() / 2))
+        : setting.defaultValue();
   }
 
   private static String text(List<KafkaListeners.Listener> listeners) {
@@ -135,12 +160,11 @@ final class Config {
    * Raises the default heartbeat interval to the configured minimum. Kafka's default is higher than
    * ours, so files written for Kafka may have a minimum above ours.
    */
-  private static void raiseDefaultHeartbeat(
-      Map<String, String> given, Map<Setting<?>, Object> values) {
-    if (!given.containsKey(GroupServerSettings.CONSUMER_HEARTBEAT_MS.key())) {
+  private static void raiseDefaultHeartbeat(Map<String, String> given, Map<String, Object> values) {
+    if (!given.containsKey(CoordinatorKeys.CONSUMER_HEARTBEAT_MS.key())) {
       values.merge(
-          GroupServerSettings.CONSUMER_HEARTBEAT_MS,
-          values.get(GroupServerSettings.CONSUMER_MIN_HEARTBEAT_MS),
+          CoordinatorKeys.CONSUMER_HEARTBEAT_MS.key(),
+          values.get(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS.key()),
           (usual, least) -> Math.max((int) usual, (int) least));
     }
   }
@@ -148,14 +172,14 @@ final class Config {
   private static Map<String, String> topicDefaults(Map<String, String> given)
       throws ConfigException {
     var defaults = new HashMap<String, String>();
-    for (ConfigKey key : BrokerKeys.topicDefaultsByKey().values()) {
-      Optional<String> value = valueInMs(given, key.name());
+    for (Setting<?> key : Settings.TOPIC_DEFAULTS) {
+      Optional<String> value = valueInMs(given, key.key());
       if (value.isPresent()) {
-        Optional<String> refusal = key.refusal(value.get());
+        Optional<String> refusal = key.rejection(value.get());
         if (refusal.isPresent()) {
           throw new ConfigException(refusal.get());
         }
-        defaults.put(key.name(), value.get());
+        defaults.put(key.key(), value.get());
       }
     }
     return defaults;
@@ -191,24 +215,19 @@ final class Config {
   }
 
   private void checkTogether() throws ConfigException {
-    checkOrder(GroupServerSettings.GROUP_MIN_SESSION_MS, GroupServerSettings.GROUP_MAX_SESSION_MS);
-    checkOrder(
-        GroupServerSettings.CONSUMER_MIN_SESSION_MS, GroupServerSettings.CONSUMER_SESSION_MS);
-    checkOrder(
-        GroupServerSettings.CONSUMER_SESSION_MS, GroupServerSettings.CONSUMER_MAX_SESSION_MS);
-    checkOrder(
-        GroupServerSettings.CONSUMER_MIN_HEARTBEAT_MS, GroupServerSettings.CONSUMER_HEARTBEAT_MS);
-    checkOrder(
-        GroupServerSettings.CONSUMER_HEARTBEAT_MS, GroupServerSettings.CONSUMER_MAX_HEARTBEAT_MS);
-    if (get(GroupServerSettings.CONSUMER_HEARTBEAT_MS)
-        >= get(GroupServerSettings.CONSUMER_SESSION_MS)) {
+    checkOrder(CoordinatorKeys.GROUP_MIN_SESSION_MS, CoordinatorKeys.GROUP_MAX_SESSION_MS);
+    checkOrder(CoordinatorKeys.CONSUMER_MIN_SESSION_MS, CoordinatorKeys.CONSUMER_SESSION_MS);
+    checkOrder(CoordinatorKeys.CONSUMER_SESSION_MS, CoordinatorKeys.CONSUMER_MAX_SESSION_MS);
+    checkOrder(CoordinatorKeys.CONSUMER_MIN_HEARTBEAT_MS, CoordinatorKeys.CONSUMER_HEARTBEAT_MS);
+    checkOrder(CoordinatorKeys.CONSUMER_HEARTBEAT_MS, CoordinatorKeys.CONSUMER_MAX_HEARTBEAT_MS);
+    if (get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS) >= get(CoordinatorKeys.CONSUMER_SESSION_MS)) {
       throw new ConfigException(
           "group.consumer.heartbeat.interval.ms=%d is refused: it must be less than group.consumer.session.timeout.ms (%d)"
               .formatted(
-                  get(GroupServerSettings.CONSUMER_HEARTBEAT_MS),
-                  get(GroupServerSettings.CONSUMER_SESSION_MS)));
+                  get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS),
+                  get(CoordinatorKeys.CONSUMER_SESSION_MS)));
     }
-    if (isGiven(Settings.CLUSTER) && isGiven(Settings.JOIN)) {
+    if (isGiven(NodeKeys.CLUSTER) && isGiven(NodeKeys.JOIN)) {
       throw new ConfigException(
           "--cluster and --join exclude each other: a node founds a cluster or joins one");
     }
@@ -229,11 +248,20 @@ final class Config {
   /** Returns the value given, or the default. Throws if the setting has neither. */
   @SuppressWarnings("unchecked") // read by the setting's own reader
   <T> T get(Setting<T> setting) {
-    return (T) Objects.requireNonNull(values.get(setting), () -> "no value for " + setting.key());
+    return (T)
+        Objects.requireNonNull(values.get(setting.key()), () -> "no value for " + setting.key());
   }
 
   List<String> list(Setting<List<String>> setting) {
     return isGiven(setting) ? get(setting) : List.of();
+  }
+
+  /** The rules for ACLs; empty if ACLs are disabled. */
+  Optional<Authorizer> authorizer() {
+    return SecurityKeys.AUTHORIZER.get(given)
+        ? Optional.of(
+            new Authorizer(SecurityKeys.SUPER_USERS.get(given), get(SecurityKeys.ALLOW_EVERYONE)))
+        : Optional.empty();
   }
 
   /** The listeners to be opened; the first one is for brokers, too. */
@@ -253,14 +281,16 @@ final class Config {
 
   /** The value as text: as given, or the default; nothing for a password. */
   String textOf(Setting<?> setting) {
-    if (setting.type() == Setting.Type.PASSWORD) {
+    if (setting.type().code() == ValueType.Code.PASSWORD) {
       return "";
     }
-    if (setting.type() == Setting.Type.BOOLEAN && values.containsKey(setting)) {
-      return String.valueOf(values.get(setting));
+    if (setting.type().code() == ValueType.Code.BOOLEAN && values.containsKey(setting.key())) {
+      return String.valueOf(values.get(setting.key()));
     }
     String standard =
-        values.get(setting) instanceof Integer number ? number.toString() : setting.defaultValue();
+        values.get(setting.key()) instanceof Integer number
+            ? number.toString()
+            : setting.defaultValue();
     return given.getOrDefault(setting.key(), standard);
   }
 

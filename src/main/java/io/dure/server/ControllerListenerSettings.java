@@ -1,6 +1,8 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.SaslKeys;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -33,7 +35,7 @@ record ControllerListenerSettings(
     given.keySet().stream().filter(key -> key.startsWith(prefix())).forEach(keys::add);
     if (protocol.hasLogins()) {
       keys.add(MECHANISM);
-      keys.add(LoginServerSettings.ENABLED_MECHANISMS.key());
+      keys.add(SaslKeys.ENABLED_MECHANISMS.key());
     }
     return keys;
   }
@@ -52,8 +54,8 @@ record ControllerListenerSettings(
     var settings = new HashMap<>(given);
     String mechanism = given.get(MECHANISM);
     if (mechanism != null) {
-      settings.put(prefix() + LoginServerSettings.MECHANISM_BETWEEN_BROKERS.key(), mechanism);
-      settings.putIfAbsent(prefix() + LoginServerSettings.ENABLED_MECHANISMS.key(), mechanism);
+      settings.put(prefix() + SaslKeys.MECHANISM_BETWEEN_BROKERS.key(), mechanism);
+      settings.putIfAbsent(prefix() + SaslKeys.ENABLED_MECHANISMS.key(), mechanism);
     }
     return ListenerSettings.read(
         settings,

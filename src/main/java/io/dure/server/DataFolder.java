@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Disk;
+import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.SecurityFolder;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.dure.server;
 
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -10,7 +12,7 @@ import java.util.Properties;
 
 /** Decides where the data directory is, from all of Kafka's settings that concern it. */
 final class DataLocation {
-  private static final String LOG_DIRS = Settings.LOG_DIRS.key();
+  private static final String LOG_DIRS = NodeKeys.LOG_DIRS.key();
   private static final String LOG_DIR = "log.dir";
   private static final String METADATA_DIR = "metadata.log.dir";
   private static final String CORDONED = "cordoned.log.dirs";
@@ -64,8 +66,22 @@ final class DataLocation {
 
   /** Returns the absolute path of the data directory. */
   static Path directory(Map<String, String> settings) throws ConfigException {
-    return absolute(
-        Settings.LOG_DIRS.read(settings.getOrDefault(LOG_DIRS, Settings.LOG_DIRS.defaultValue())));
+    return absolute(read(settings));
+  }
+
+  /**
+   * Returns {@code log.dirs} and rejects a list. The name of an existing directory may contain a
+   * comma: earlier releases allowed it.
+   */
+  static String read(Map<String, String> settings) throws ConfigException {
+    String directory = NodeKeys.LOG_DIRS.read(settings);
+    if (directory.contains(",") && !Files.isDirectory(Path.of(directory))) {
+      String reason =
+          "a node keeps its data in one folder; for several disks make them one volume, or start a"
+              + " node on each";
+      throw NodeKeys.LOG_DIRS.type().rejected(LOG_DIRS, directory, reason);
+    }
+    return directory;
   }
 
   private static Path absolute(String path) {

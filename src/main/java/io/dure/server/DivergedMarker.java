@@ -2,6 +2,7 @@ package io.dure.server;
 
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
+import io.dure.config.ConfigException;
 
 /**
  * The empty file {@code diverged}. It marks a data directory that was used by an only voter

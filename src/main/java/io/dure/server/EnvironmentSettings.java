@@ -1,6 +1,8 @@
 package io.dure.server;
 
-import io.dure.config.SettingValues;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.file.SettingValues;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -91,7 +93,7 @@ final class EnvironmentSettings {
    */
   static void matchListenerNames(Map<String, String> settings, Set<String> keys) {
     List<String> names =
-        SettingValues.items(settings.getOrDefault(Settings.LISTENERS.key(), "")).stream()
+        SettingValues.items(settings.getOrDefault(NodeKeys.LISTENERS.key(), "")).stream()
             .map(item -> item.contains("://") ? item.substring(0, item.indexOf("://")) : "")
             .map(name -> name.strip().toLowerCase(Locale.ROOT))
             .toList();

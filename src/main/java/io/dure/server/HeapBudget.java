@@ -2,6 +2,7 @@ package io.dure.server;
 
 import io.dure.base.MemoryBudget;
 import io.dure.base.MemoryShare;
+import io.dure.config.NetworkKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,7 +14,7 @@ final class HeapBudget {
 
   static MemoryBudget of(Config config, long heapBytes) {
     MemoryBudget budget = MemoryBudget.ofHeap(heapBytes);
-    long requestBytes = config.get(Settings.QUEUED_REQUEST_BYTES);
+    long requestBytes = config.get(NetworkKeys.QUEUED_REQUEST_BYTES);
     if (requestBytes < 0) {
       return budget;
     }

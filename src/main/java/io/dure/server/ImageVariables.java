@@ -1,5 +1,7 @@
 package io.dure.server;
 
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +89,7 @@ final class ImageVariables {
     var settings = new HashMap<String, String>();
     CLUSTER_IDS.forEach(
         name -> get(name).ifPresent(id -> settings.put(VoterSettings.CLUSTER_ID, id)));
-    get(TOPICS).ifPresent(topics -> settings.put(InitialTopics.SETTING.key(), withCommas(topics)));
+    get(TOPICS).ifPresent(topics -> settings.put(NodeKeys.CREATE_TOPICS.key(), withCommas(topics)));
     get(INITIAL_CONTROLLERS)
         .map(list -> list.replaceAll("(:\\d+):[\\w-]{22}(?=\\s*(,|$))", "$1"))
         .ifPresent(voters -> settings.put(VoterSettings.VOTERS, voters));
@@ -128,8 +130,8 @@ final class ImageVariables {
    * interfaces. A default that names a protocol is an operator's choice, and stays.
    */
   void deriveListeners(Map<String, String> settings, Map<String, String> defaults) {
-    String listeners = Settings.LISTENERS.key();
-    String advertised = settings.getOrDefault(Settings.ADVERTISED_LISTENERS.key(), "");
+    String listeners = NodeKeys.LISTENERS.key();
+    String advertised = settings.getOrDefault(NodeKeys.ADVERTISED_LISTENERS.key(), "");
     if (get(ADVERTISED).isPresent()
         && get("DURE_ADVERTISED_LISTENERS").isEmpty()
         && advertised.contains("://")

@@ -2,6 +2,9 @@ package io.dure.server;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
+import io.dure.config.ConfigException;
+import io.dure.config.InitialTopic;
+import io.dure.config.NodeKeys;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,11 +24,12 @@ final class InitialResources {
   private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
   private static final int MAX_RETRIES = 600;
 
-  private final List<InitialTopics.Topic> topics;
+  private final List<InitialTopic> topics;
   private final Map<String, String> users;
 
   InitialResources(Config config) throws ConfigException {
-    topics = config.isGiven(InitialTopics.SETTING) ? config.get(InitialTopics.SETTING) : List.of();
+    topics =
+        config.isGiven(NodeKeys.CREATE_TOPICS) ? config.get(NodeKeys.CREATE_TOPICS) : List.of();
     users = InitialUsers.read(config);
   }
 

@@ -2,7 +2,9 @@ package io.dure.server;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
-import io.dure.config.SettingValues;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.file.SettingValues;
 import io.dure.server.secure.AdminAccount;
 import io.dure.wire.WireError;
 import java.util.LinkedHashMap;
@@ -17,13 +19,6 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The SCRAM users that a broker creates when it starts. */
 final class InitialUsers {
-  /** A secret: read with {@link #read}, whose errors do not show the value. */
-  static final Setting<String> SETTING =
-      Setting.secret(
-          "create.users",
-          "SCRAM users that the broker creates at each start, unless they exist: NAME:PASSWORD, with"
-              + " commas.");
-
   private static final long TIMEOUT_MS = 5_000;
 
   private InitialUsers() {}
@@ -37,10 +32,13 @@ final class InitialUsers {
   /** Returns the passwords by user. */
   static Map<String, String> read(Config config) throws ConfigException {
     var passwords = new LinkedHashMap<String, String>();
-    for (String user : SettingValues.items(config.isGiven(SETTING) ? config.get(SETTING) : "")) {
+    for (String user :
+        SettingValues.items(
+            config.isGiven(NodeKeys.CREATE_USERS) ? config.get(NodeKeys.CREATE_USERS) : "")) {
       int colon = user.indexOf(':');
       if (colon < 1 || colon == user.length() - 1) {
-        throw new ConfigException(SETTING.key() + " is invalid: use NAME:PASSWORD, with commas");
+        throw new ConfigException(
+            NodeKeys.CREATE_USERS.key() + " is invalid: use NAME:PASSWORD, with commas");
       }
       passwords.put(user.substring(0, colon), user.substring(colon + 1));
     }

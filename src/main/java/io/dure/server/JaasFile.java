@@ -1,6 +1,7 @@
 package io.dure.server;
 
-import io.dure.config.ClientSettings;
+import io.dure.config.ConfigException;
+import io.dure.config.file.ClientSettings;
 import io.dure.net.login.Mechanism;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,7 +1,10 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
-import io.dure.config.SettingValues;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.Setting;
+import io.dure.config.file.SettingValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -82,8 +85,8 @@ final class KafkaListeners {
     this.given = given;
     this.protocols = protocols(given.getOrDefault(PROTOCOLS, ""));
     this.controllers = Set.copyOf(items(given.getOrDefault(CONTROLLERS, "")));
-    Map<String, Address> advertised = addresses(Settings.ADVERTISED_LISTENERS);
-    for (Map.Entry<String, Address> each : addresses(Settings.LISTENERS).entrySet()) {
+    Map<String, Address> advertised = addresses(NodeKeys.ADVERTISED_LISTENERS);
+    for (Map.Entry<String, Address> each : addresses(NodeKeys.LISTENERS).entrySet()) {
       String name = each.getKey();
       (controllers.contains(name) ? leftOut : listeners)
           .add(
@@ -101,7 +104,7 @@ final class KafkaListeners {
     Optional<Endpoint> unnamed = Optional.ofNullable(advertised.remove("")).map(Address::endpoint);
     if (!advertised.isEmpty()) {
       throw refused(
-          Settings.ADVERTISED_LISTENERS.key(),
+          NodeKeys.ADVERTISED_LISTENERS.key(),
           "there is no listener " + String.join(", ", advertised.keySet()));
     }
     Listener main = betweenBrokers();
@@ -132,7 +135,7 @@ final class KafkaListeners {
    * The addresses by name, in order; one without a name is called PLAINTEXT, or nothing if told.
    */
   private Map<String, Address> addresses(Setting<Endpoint> setting) throws ConfigException {
-    boolean told = setting.equals(Settings.ADVERTISED_LISTENERS);
+    boolean told = setting.equals(NodeKeys.ADVERTISED_LISTENERS);
     String value = given.getOrDefault(setting.key(), setting.defaultValue());
     var addresses = new LinkedHashMap<String, Address>();
     for (String item : value.split(",", -1)) {
@@ -168,7 +171,7 @@ final class KafkaListeners {
     }
     if (AdvertisedAddress.isWildcard(address) && !controllers.contains(name)) {
       throw refused(
-          Settings.ADVERTISED_LISTENERS.key(),
+          NodeKeys.ADVERTISED_LISTENERS.key(),
           "clients cannot connect to %s; advertise a host name or an address of this machine"
               .formatted(address.host()));
     }
@@ -185,7 +188,7 @@ final class KafkaListeners {
       return Protocol.PLAINTEXT; // as in Kafka
     }
     throw refused(
-        Settings.LISTENERS.key(),
+        NodeKeys.LISTENERS.key(),
         "%s does not say what %s is; write PLAINTEXT://HOST:PORT or SSL://HOST:PORT"
             .formatted(PROTOCOLS, listener));
   }
@@ -261,7 +264,7 @@ final class KafkaListeners {
               || (each.protocol().hasLogins() && main.protocol() == Protocol.PLAINTEXT);
       if (lessSafe) {
         throw refused(
-            Settings.LISTENERS.key(),
+            NodeKeys.LISTENERS.key(),
             "controllers are to use %s, but they use the listener of brokers here, %s, which is %s; protect that one, and name it with %s"
                 .formatted(
                     each.protocol(), main.name(), main.protocol(), BETWEEN_BROKERS.getFirst()));

@@ -1,8 +1,10 @@
 package io.dure.server;
 
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.ValueType;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -10,39 +12,32 @@ import java.util.function.Consumer;
  * file with a value that Kafka accepts starts a broker. Each change is reported.
  */
 final class LimitedSettings {
-  /** Settings for which the nearest value would change identity, layout or durability. */
-  private static final Set<Setting<?>> EXACT =
-      Set.of(
-          Settings.NODE_ID,
-          Settings.NUM_PARTITIONS,
-          Settings.DEFAULT_REPLICATION_FACTOR,
-          Settings.MIN_INSYNC_REPLICAS,
-          GroupServerSettings.OFFSETS_PARTITIONS,
-          TransactionServerSettings.TRANSACTION_PARTITIONS);
-
   private LimitedSettings() {}
 
   static Map<String, String> limit(Map<String, String> given, Consumer<String> notices) {
     var limited = new HashMap<>(given);
-    for (Setting<?> setting : Settings.ALL) {
+    for (Setting<?> setting : Settings.STARTUP) {
       String text = given.get(setting.key());
-      if (text == null || setting.bounds().isEmpty() || EXACT.contains(setting)) {
+      if (text == null || setting.type().bounds().isEmpty() || setting.is(Setting.Trait.EXACT)) {
         continue;
       }
       long value;
       try {
-        value = setting.type() == Setting.Type.INT ? Integer.parseInt(text) : Long.parseLong(text);
+        value =
+            setting.type().code() == ValueType.Code.INT
+                ? Integer.parseInt(text)
+                : Long.parseLong(text);
       } catch (NumberFormatException e) {
         continue; // the setting's reader rejects it
       }
-      Setting.Bounds bounds = setting.bounds().get();
+      ValueType.Bounds bounds = setting.type().bounds().get();
       long nearest = Math.clamp(value, bounds.min(), bounds.max());
       // Zero and negative values have meanings of their own.
       if (value > 0 && nearest != value && new KafkaSettings().has(setting.key())) {
         limited.put(setting.key(), Long.toString(nearest));
         notices.accept(
             "%s=%d is outside the supported range (%s); using %d"
-                .formatted(setting.key(), value, setting.range(), nearest));
+                .formatted(setting.key(), value, setting.type().range(), nearest));
       }
     }
     return limited;

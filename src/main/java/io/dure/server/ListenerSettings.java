@@ -1,5 +1,8 @@
 package io.dure.server;
 
+import io.dure.config.ConfigException;
+import io.dure.config.Setting;
+import io.dure.config.TlsKeys;
 import io.dure.net.login.Mechanism;
 import io.dure.net.tls.TlsSettings;
 import java.util.HashMap;
@@ -73,16 +76,15 @@ final class ListenerSettings {
 
   private TlsSettings tls() throws ConfigException {
     var ssl = new HashMap<String, String>();
-    for (Setting<?> setting : TlsServerSettings.OF_KAFKA) {
+    for (Setting<?> setting : TlsKeys.KEYS.settings()) {
       // As in Kafka: who logs in needs a certificate only if this listener alone asks for one.
-      boolean forItAlone =
-          setting.equals(TlsServerSettings.CLIENT_AUTH) && listener.protocol().hasLogins();
+      boolean forItAlone = setting.equals(TlsKeys.CLIENT_AUTH) && listener.protocol().hasLogins();
       Optional<String> value = forItAlone ? own(setting.key()) : text(setting.key());
-      if (value.isPresent()) {
+      if (value.isPresent() && !setting.equals(TlsKeys.ALLOW_PLAINTEXT)) {
         setting.read(value.get());
         ssl.put(setting.key(), value.get());
       }
     }
-    return new TlsSettings(ssl, get(TlsServerSettings.ALLOW_PLAINTEXT));
+    return new TlsSettings(ssl, get(TlsKeys.ALLOW_PLAINTEXT));
   }
 }

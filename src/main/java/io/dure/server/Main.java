@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.DiskException;
+import io.dure.config.ConfigException;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,9 @@ package io.dure.server;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.Addresses;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.wire.PeerHello;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,9 +44,9 @@ final class Membership implements VoterSource {
   }
 
   static Membership of(Config config, MetaProperties meta, Endpoint own) throws ConfigException {
-    List<Founder> founders = founders(config.list(Settings.CLUSTER));
+    List<Founder> founders = founders(config.list(NodeKeys.CLUSTER));
     List<Endpoint> addresses = addresses(config, Optional.of(meta));
-    boolean joining = config.isGiven(Settings.JOIN);
+    boolean joining = config.isGiven(NodeKeys.JOIN);
     Optional<List<NodeId>> known = known(founders, joining, meta, own);
     if (meta.voters().isEmpty() && founders.size() > 1) {
       // The cluster may exist already and this broker may have lost its data: ask the other
@@ -91,13 +94,13 @@ final class Membership implements VoterSource {
 
   /** The addresses given with {@code --cluster}. */
   static List<Endpoint> founderAddresses(Config config) throws ConfigException {
-    return founders(config.list(Settings.CLUSTER)).stream().map(Founder::address).toList();
+    return founders(config.list(NodeKeys.CLUSTER)).stream().map(Founder::address).toList();
   }
 
   /** The addresses given with {@code --join}. */
   static List<Endpoint> joined(Config config) throws ConfigException {
     var members = new ArrayList<Endpoint>();
-    for (String member : config.list(Settings.JOIN)) {
+    for (String member : config.list(NodeKeys.JOIN)) {
       members.add(address("--join", member));
     }
     return members;
@@ -136,7 +139,7 @@ final class Membership implements VoterSource {
     if (config.voters().isPresent()) {
       return config.voters().get().defaultId();
     }
-    List<Founder> founders = founders(config.list(Settings.CLUSTER));
+    List<Founder> founders = founders(config.list(NodeKeys.CLUSTER));
     for (int i = 0; i < founders.size(); i++) {
       if (founders.get(i).address().equals(own)) {
         return founders.get(i).id().orElse(new NodeId(i + 1));
@@ -151,7 +154,7 @@ final class Membership implements VoterSource {
       int at = entry.indexOf('@');
       Optional<NodeId> id = Optional.empty();
       if (at >= 0) {
-        id = Optional.of(new NodeId(Settings.NODE_ID.read(entry.substring(0, at))));
+        id = Optional.of(new NodeId(NodeKeys.NODE_ID.read(entry.substring(0, at))));
       }
       founders.add(new Founder(id, address("--cluster", entry.substring(at + 1))));
     }
@@ -160,7 +163,7 @@ final class Membership implements VoterSource {
 
   private static Endpoint address(String where, String address) throws ConfigException {
     try {
-      return Setting.readAddress(address);
+      return Addresses.read(address);
     } catch (ConfigException e) {
       throw new ConfigException("%s: %s is refused: %s".formatted(where, address, e.getMessage()));
     }

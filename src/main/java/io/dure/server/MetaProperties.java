@@ -3,6 +3,7 @@ package io.dure.server;
 import io.dure.base.Disk;
 import io.dure.base.DiskFile;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;

@@ -5,6 +5,8 @@ import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.console.Console;
 import io.dure.console.ConsoleSettings;
 import io.dure.metadata.ClusterImage;
@@ -58,7 +60,7 @@ final class NodeConsole {
             threads,
             peers,
             rpcClient,
-            new File(config.get(Settings.LOG_DIRS)).getAbsoluteFile(),
+            new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             tls,
             clock);
     console =
@@ -71,23 +73,23 @@ final class NodeConsole {
   /** Empty where everybody may do everything at the broker's port. */
   private static Optional<ConsoleSettings.Login> login(
       Config config, ServerListeners listeners, Supplier<Optional<ApiHandlers>> handlers) {
-    boolean hasAuthorizer = AuthorizerServerSettings.authorizer(config).isPresent();
+    boolean hasAuthorizer = config.authorizer().isPresent();
     return hasAuthorizer || listeners.haveLogins()
         ? Optional.of(
             new ConsoleSettings.Login(
                 new NodeAccounts(
                     listeners.passwords(), listeners.loginCertificates(), hasAuthorizer, handlers),
-                config.get(Settings.CONSOLE_METRICS_LOGIN)))
+                config.get(NodeKeys.CONSOLE_METRICS_LOGIN)))
         : Optional.empty();
   }
 
   /** Serves the console, if the settings ask for it. */
   void open(String advertisedHost) throws ConfigException {
-    Optional<Endpoint> wanted = config.get(Settings.CONSOLE);
+    Optional<Endpoint> wanted = config.get(NodeKeys.CONSOLE);
     if (wanted.isEmpty()) {
       return;
     }
-    boolean given = config.isGiven(Settings.CONSOLE);
+    boolean given = config.isGiven(NodeKeys.CONSOLE);
     try {
       address =
           console
@@ -95,7 +97,11 @@ final class NodeConsole {
                   new ConsoleSettings(
                       wanted.get(),
                       given ? 0 : FURTHER_PORTS,
-                      config.get(Settings.CONSOLE_WRITE),
+                      switch (config.get(NodeKeys.CONSOLE_WRITE)) {
+                        case "true" -> ConsoleSettings.Write.ALWAYS;
+                        case "false" -> ConsoleSettings.Write.NEVER;
+                        default -> ConsoleSettings.Write.LOCAL;
+                      },
                       List.of(advertisedHost),
                       tls.map(NodeConsole::encryption),
                       login))

@@ -1,5 +1,10 @@
 package io.dure.server;
 
+import io.dure.config.BalanceKeys;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.GroupKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.StorageKeys;
 import io.dure.controller.BalanceSettings;
 import io.dure.controller.ControllerSettings;
 import io.dure.quorum.QuorumSettings;
@@ -28,21 +33,21 @@ final class NodeFactory {
         identity.node(),
         identity.hello().process(),
         identity.address(),
-        config.isGiven(Settings.RACK) ? Optional.of(config.get(Settings.RACK)) : Optional.empty(),
+        config.isGiven(NodeKeys.RACK) ? Optional.of(config.get(NodeKeys.RACK)) : Optional.empty(),
         identity.meta().voters(),
         config.topicDefaults(),
-        config.get(Settings.WAITING_BYTES),
-        config.get(Settings.SNAPSHOT_RECORDS),
-        config.get(Settings.RETENTION_CHECK_MS),
-        config.get(Settings.COMPACTION_CHECK_MS),
-        config.get(TransactionServerSettings.PRODUCER_ID_EXPIRATION_MS),
+        config.get(StorageKeys.WAITING_BYTES),
+        config.get(StorageKeys.SNAPSHOT_RECORDS),
+        config.get(StorageKeys.RETENTION_CHECK_MS),
+        config.get(StorageKeys.COMPACTION_CHECK_MS),
+        config.get(CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS),
         NodeSettings.REST_MS,
         NodeSettings.LOAD_ROUND_MS,
         NodeSettings.OPENED_AT_ONCE,
-        config.get(Settings.DISK_RESERVE_BYTES),
+        config.get(StorageKeys.DISK_RESERVE_BYTES),
         identity.meta().cluster().isEmpty(),
-        config.get(Settings.SCRUB_INTERVAL_MS),
-        config.get(Settings.UNCLEAN_RESTART_WAIT_MS),
+        config.get(StorageKeys.SCRUB_INTERVAL_MS),
+        config.get(StorageKeys.UNCLEAN_RESTART_WAIT_MS),
         JournalSettings.DEFAULT,
         identity.meta().controllerOnly());
   }
@@ -50,12 +55,13 @@ final class NodeFactory {
   private static ControllerSettings controllerSettings(Config config) {
     return ControllerSettings.DEFAULTS
         .withTopicDefaults(
-            config.get(Settings.NUM_PARTITIONS), config.get(Settings.DEFAULT_REPLICATION_FACTOR))
+            config.get(StorageKeys.NUM_PARTITIONS),
+            config.get(StorageKeys.DEFAULT_REPLICATION_FACTOR))
         .withBalance(
             BalanceSettings.DEFAULTS.startedWith(
-                config.get(Settings.BALANCE),
-                config.get(Settings.BALANCE_GRACE_MS),
-                config.get(Settings.BALANCE_MOVES)))
-        .withGroups(GroupServerSettings.forController(config));
+                config.get(BalanceKeys.BALANCE),
+                config.get(BalanceKeys.BALANCE_GRACE_MS),
+                config.get(BalanceKeys.BALANCE_MOVES)))
+        .withGroups(GroupKeys.Brokers.of(config::get));
   }
 }

@@ -2,6 +2,7 @@ package io.dure.server;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import io.dure.metadata.Feature;
 import io.dure.net.BrokerSecurity;
 import io.dure.wire.PeerHello;

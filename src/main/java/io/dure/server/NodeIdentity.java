@@ -4,6 +4,8 @@ import io.dure.base.DataFolderHistory;
 import io.dure.base.Disk;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.metadata.Feature;
 import io.dure.net.BrokerSecurity;
 import io.dure.runtime.Node;
@@ -40,11 +42,11 @@ final class NodeIdentity {
     this.disk = disk;
     this.process = process;
     this.configuredClusterId = config.clusterId();
-    Endpoint listen = config.get(Settings.LISTENERS);
+    Endpoint listen = config.get(NodeKeys.LISTENERS);
     meta = read(config, folder, listen, security);
     NodeId self = meta.node();
     founders =
-        config.voters().map(list -> list.founders(self)).orElse(config.list(Settings.CLUSTER));
+        config.voters().map(list -> list.founders(self)).orElse(config.list(NodeKeys.CLUSTER));
     dataFolderHistory = Node.lives(disk).and(process);
     hello = helloFrom(listen);
   }
@@ -54,13 +56,13 @@ final class NodeIdentity {
       throws ConfigException, InterruptedException {
     Optional<MetaProperties> found = DataFolder.owner(disk, folder);
     boolean controllerOnly = config.voters().filter(VoterConfig::isControllerOnly).isPresent();
-    boolean given = config.isGiven(Settings.NODE_ID);
+    boolean given = config.isGiven(NodeKeys.NODE_ID);
     if (found.isPresent()) {
       NodeId owner = found.get().node();
-      if (given && owner.value() != config.get(Settings.NODE_ID)) {
+      if (given && owner.value() != config.get(NodeKeys.NODE_ID)) {
         throw new ConfigException(
             "the data folder %s belongs to node %d, but this node was started as node %d; leave --node away, or choose another folder with --data"
-                .formatted(folder, owner.value(), config.get(Settings.NODE_ID)));
+                .formatted(folder, owner.value(), config.get(NodeKeys.NODE_ID)));
       }
       MetaProperties stored = found.get();
       if (stored.controllerOnly() && !controllerOnly) {
@@ -71,8 +73,8 @@ final class NodeIdentity {
     }
     NodeId self;
     if (given) {
-      self = new NodeId(config.get(Settings.NODE_ID));
-    } else if (config.isGiven(Settings.JOIN)) {
+      self = new NodeId(config.get(NodeKeys.NODE_ID));
+    } else if (config.isGiven(NodeKeys.JOIN)) {
       var free = new NodeIdClaim(Membership.joined(config), process, listen, security);
       self = free.claim();
       claim = Optional.of(free);

@@ -1,5 +1,6 @@
 package io.dure.server;
 
+import io.dure.config.TlsKeys;
 import io.dure.net.tls.TlsSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,7 +37,7 @@ final class ReadyFile {
   private static boolean requiresCertificate(Config config) {
     Map<String, String> ssl =
         config.listeners().getFirst().tls().map(TlsSettings::ssl).orElse(Map.of());
-    return "required".equalsIgnoreCase(ssl.get(TlsServerSettings.CLIENT_AUTH.key()));
+    return "required".equalsIgnoreCase(ssl.get(TlsKeys.CLIENT_AUTH.key()));
   }
 
   private static void write(Path file, String console) {

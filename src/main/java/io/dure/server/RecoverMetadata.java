@@ -5,6 +5,9 @@ import static io.dure.base.ProgramName.DURE;
 import io.dure.base.DiskException;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.Addresses;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.metadata.BrokerImage;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.loop.SystemRng;
@@ -54,7 +57,7 @@ final class RecoverMetadata {
   private static final int WRONG_USAGE = 2;
 
   private final PrintStream out;
-  private String folder = Settings.LOG_DIRS.defaultValue();
+  private String folder = NodeKeys.LOG_DIRS.defaultValue();
   private Optional<Followed> followed = Optional.empty();
   private boolean yes;
   private boolean json;
@@ -66,8 +69,8 @@ final class RecoverMetadata {
       try {
         return new Followed(
             UUID.fromString(parts[0]),
-            new NodeId(Settings.NODE_ID.read(parts[1])),
-            Setting.readAddress(parts[2]));
+            new NodeId(NodeKeys.NODE_ID.read(parts[1])),
+            Addresses.read(parts[2]));
       } catch (ArrayIndexOutOfBoundsException | IllegalArgumentException e) {
         throw new ConfigException(
             "--follow takes CLUSTER,NODE@HOST:PORT as the recovery of the node that goes on says"

@@ -1,5 +1,8 @@
 package io.dure.server;
 
+import io.dure.config.SecurityKeys;
+import io.dure.config.Settings;
+import io.dure.config.TlsKeys;
 import io.dure.server.KafkaListeners.Listener;
 import java.util.List;
 import java.util.Locale;
@@ -147,7 +150,7 @@ final class RefusedSettings {
     }
     if (setting.endsWith(".class") || setting.endsWith(".class.name")) {
       return setting.startsWith("authorizer.")
-          ? "The only authorizer is " + AuthorizerServerSettings.STANDARD
+          ? "The only authorizer is " + SecurityKeys.STANDARD_AUTHORIZER
           : "Classes of one's own are not loaded";
     }
     if (setting.startsWith("ssl.")) {
@@ -157,7 +160,7 @@ final class RefusedSettings {
       return loginNeed(key);
     }
     if (setting.startsWith("super.users")) {
-      return "Access lists need authorizer.class.name=" + AuthorizerServerSettings.STANDARD;
+      return "Access lists need authorizer.class.name=" + SecurityKeys.STANDARD_AUTHORIZER;
     }
     return unsupported(key);
   }
@@ -166,7 +169,7 @@ final class RefusedSettings {
     if (concerned(key).stream().noneMatch(each -> each.protocol().hasTls())) {
       return "TLS needs " + COMMAND_LINE.formatted("SSL");
     }
-    return key.setting().equals(TlsServerSettings.CLIENT_AUTH.key())
+    return key.setting().equals(TlsKeys.CLIENT_AUTH.key())
         ? "A SASL_SSL listener requests certificates only with listener.name.NAME.ssl.client.auth"
         : unsupported(key);
   }
@@ -177,7 +180,8 @@ final class RefusedSettings {
           + COMMAND_LINE.formatted("SASL_SSL")
           + ", and their mechanism in sasl.enabled.mechanisms";
     }
-    boolean supported = Settings.ALL.stream().anyMatch(each -> each.key().equals(key.setting()));
+    boolean supported =
+        Settings.STARTUP.stream().anyMatch(each -> each.key().equals(key.setting()));
     return supported
         ? "The mechanism that the setting is for must be in sasl.enabled.mechanisms"
         : unsupported(key);

@@ -1,10 +1,12 @@
 package io.dure.server;
 
 import static io.dure.base.ProgramName.DURE;
-import static io.dure.server.Setting.flag;
-import static io.dure.server.Setting.list;
-import static io.dure.server.Setting.secret;
 
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SaslKeys;
+import io.dure.config.SecurityKeys;
+import io.dure.config.TlsKeys;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.ClusterAuthority;
 import io.dure.pki.JoinToken;
@@ -23,27 +25,6 @@ import java.util.Optional;
  * them: a secure node uses the certificates in its data folder.
  */
 final class SecureSettings {
-  static final Setting<Boolean> SECURE =
-      flag(
-          "secure",
-          false,
-          "Whether this node makes a secure cluster (--secure): with a certificate authority of its"
-              + " own, logins and access lists. A node that is secure stays so.");
-  static final Setting<String> JOIN_TOKEN =
-      secret(
-          "join.token",
-          "What lets this node into a secure cluster (--token): the text that "
-              + DURE
-              + " token prints,"
-              + " or a file that has it. The variable DURE_JOIN_TOKEN works as well.");
-
-  static final Setting<List<String>> HOSTS =
-      list(
-          "secure.hosts",
-          "names and addresses, with commas",
-          "By what else clients reach this secure node, such as the name of a load balancer: its"
-              + " certificate is good for these, too.");
-
   static final String TOKEN_VARIABLE = "DURE_JOIN_TOKEN";
   private static final String PROTOCOL = "SASL_SSL://";
   private static final List<String> NOT_ENCRYPTED = List.of("PLAINTEXT://", "SASL_PLAINTEXT://");
@@ -66,24 +47,23 @@ final class SecureSettings {
       throws ConfigException {
     var all = new HashMap<>(given);
     if (variables.containsKey(TOKEN_VARIABLE)) {
-      all.putIfAbsent(JOIN_TOKEN.key(), variables.get(TOKEN_VARIABLE));
+      all.putIfAbsent(SecurityKeys.JOIN_TOKEN.key(), variables.get(TOKEN_VARIABLE));
     }
-    boolean hasToken = !all.getOrDefault(JOIN_TOKEN.key(), "").isBlank();
-    boolean wanted = SECURE.read(all.getOrDefault(SECURE.key(), SECURE.defaultValue()));
-    SecurityFolder folder = SecurityFolder.in(dataFolder(all));
+    boolean hasToken = !all.getOrDefault(SecurityKeys.JOIN_TOKEN.key(), "").isBlank();
+    boolean wanted = SecurityKeys.SECURE.read(all);
+    SecurityFolder folder = SecurityFolder.in(Path.of(DataLocation.read(all)));
     if (!wanted && !hasToken && !folder.exists()) {
       return all;
     }
     refuseContradictions(all, folder, wanted, hasToken);
-    all.put(SECURE.key(), "true");
+    all.put(SecurityKeys.SECURE.key(), "true");
     all.put(
-        Settings.LISTENERS.key(),
-        secured(all.getOrDefault(Settings.LISTENERS.key(), Settings.LISTENERS.defaultValue())));
-    all.putIfAbsent(
-        LoginServerSettings.ENABLED_MECHANISMS.key(), "SCRAM-SHA-512,SCRAM-SHA-256,PLAIN");
-    all.putIfAbsent(AuthorizerServerSettings.AUTHORIZER.key(), AuthorizerServerSettings.STANDARD);
+        NodeKeys.LISTENERS.key(),
+        secured(all.getOrDefault(NodeKeys.LISTENERS.key(), NodeKeys.LISTENERS.defaultValue())));
+    all.putIfAbsent(SaslKeys.ENABLED_MECHANISMS.key(), "SCRAM-SHA-512,SCRAM-SHA-256,PLAIN");
+    all.putIfAbsent(SecurityKeys.AUTHORIZER.key(), SecurityKeys.STANDARD_AUTHORIZER);
     all.merge(
-        AuthorizerServerSettings.SUPER_USERS.key(),
+        SecurityKeys.SUPER_USERS.key(),
         SUPER_USERS + (isOpenToo(all) ? ";User:ANONYMOUS" : ""),
         (own, more) -> own + ";" + more);
     all.put("ssl.keystore.type", "PEM");
@@ -100,27 +80,20 @@ final class SecureSettings {
    * logs in goes on as before.
    */
   private static boolean isOpenToo(Map<String, String> given) throws ConfigException {
-    Setting<Boolean> allow = TlsServerSettings.ALLOW_PLAINTEXT;
-    return allow.read(given.getOrDefault(allow.key(), allow.defaultValue()));
-  }
-
-  private static Path dataFolder(Map<String, String> given) throws ConfigException {
-    return Path.of(
-        Settings.LOG_DIRS.read(
-            given.getOrDefault(Settings.LOG_DIRS.key(), Settings.LOG_DIRS.defaultValue())));
+    return TlsKeys.ALLOW_PLAINTEXT.read(given);
   }
 
   private static void refuseContradictions(
       Map<String, String> given, SecurityFolder folder, boolean wanted, boolean hasToken)
       throws ConfigException {
-    if (given.containsKey(SECURE.key()) && !wanted) {
+    if (given.containsKey(SecurityKeys.SECURE.key()) && !wanted) {
       throw new ConfigException(
           "secure=%s is refused: this node %s; leave it out"
               .formatted(
-                  given.get(SECURE.key()),
+                  given.get(SecurityKeys.SECURE.key()),
                   folder.exists() ? "is secure by its data folder" : "has a join token"));
     }
-    if (given.containsKey(Settings.JOIN.key()) && !hasToken && !folder.exists()) {
+    if (given.containsKey(NodeKeys.JOIN.key()) && !hasToken && !folder.exists()) {
       throw new ConfigException(
           "--secure makes a new cluster; to join a secure one give its token instead: --token,"
               + " printed by "
@@ -164,7 +137,8 @@ final class SecureSettings {
 
   /** The token that was given, itself or in a file; empty if there is none. */
   static Optional<JoinToken> token(Config config) throws ConfigException {
-    String given = config.isGiven(JOIN_TOKEN) ? config.get(JOIN_TOKEN) : "";
+    String given =
+        config.isGiven(SecurityKeys.JOIN_TOKEN) ? config.get(SecurityKeys.JOIN_TOKEN) : "";
     if (given.isEmpty()) {
       return Optional.empty();
     }

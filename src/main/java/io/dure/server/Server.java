@@ -6,8 +6,10 @@ import io.dure.base.NodeId;
 import io.dure.broker.ApiHandlers;
 import io.dure.broker.NodeClient;
 import io.dure.broker.NodeCluster;
+import io.dure.config.ConfigException;
+import io.dure.config.NetworkKeys;
+import io.dure.config.NodeKeys;
 import io.dure.metadata.BrokerImage;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.FeatureMismatch;
@@ -110,14 +112,14 @@ final class Server {
     this.announce = announce;
     memory = new MemoryAccounts(HeapBudget.of(config, Runtime.getRuntime().maxMemory()));
     initialResources = new InitialResources(config);
-    disk = FileDisk.open(Path.of(config.get(Settings.LOG_DIRS)));
+    disk = FileDisk.open(Path.of(config.get(NodeKeys.LOG_DIRS)));
     DivergedMarker.rejectIfPresent(disk, disk.root().toString());
     security = ServerSecurity.open(config, disk, clock);
     listeners = new ServerListeners(config, new NodeUsers(() -> node), clock);
     var process = new UUID(rng.nextLong(), rng.nextLong());
-    openToAll = listeners.openToAll(AuthorizerServerSettings.authorizer(config).isPresent());
+    openToAll = listeners.openToAll(config.authorizer().isPresent());
     identity = new NodeIdentity(config, disk, disk.root().toString(), process, listeners.brokers());
-    threads = new NodeThreads(config.get(Settings.LOOPS), clock, fatalErrors);
+    threads = new NodeThreads(config.get(NetworkKeys.LOOPS), clock, fatalErrors);
     peerEvents = new PeerEventForwarder(identity, clock, new Handshakes(), security::answer);
     peers =
         new PeerLinks(
@@ -143,11 +145,11 @@ final class Server {
 
   private NetSettings netSettings() {
     return new NetSettings(
-        config.get(Settings.REQUEST_MAX_BYTES),
+        config.get(NetworkKeys.REQUEST_MAX_BYTES),
         memory.limit(MemoryShare.REQUESTS),
-        config.get(Settings.CONNECTIONS_MAX_IDLE_MS),
-        connectionLimit.limitFor(config.get(Settings.MAX_CONNECTIONS)),
-        config.get(Settings.PEER_QUEUE_BYTES));
+        config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS),
+        connectionLimit.limitFor(config.get(NetworkKeys.MAX_CONNECTIONS)),
+        config.get(NetworkKeys.PEER_QUEUE_BYTES));
   }
 
   /** Runs the broker until the process ends. */
@@ -313,7 +315,7 @@ final class Server {
         new NodeStatusReader(
             fresh,
             () -> handlers,
-            new File(config.get(Settings.LOG_DIRS)).getAbsoluteFile(),
+            new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),
             openToAll,
             listeners.tls(),
             console::flushP99Ms,
@@ -393,11 +395,10 @@ final class Server {
       remember(identity.meta().withCluster(image.clusterId().get()));
     }
     rememberMembers(image);
-    int connections = config.get(Settings.MAX_CONNECTIONS);
+    int connections = config.get(NetworkKeys.MAX_CONNECTIONS);
     listeners.allow(
         connectionLimit.limitFor(
-            (int)
-                image.configs().inForce(identity.node(), BrokerKeys.MAX_CONNECTIONS, connections)));
+            image.configs().inForce(identity.node(), NetworkKeys.MAX_CONNECTIONS, connections)));
     if (!serving && node.filter(Node::isServing).isPresent()) {
       serving = true;
       entry.onServing();
@@ -498,7 +499,7 @@ final class Server {
    * was just started with {@code --cluster} or {@code --join}.
    */
   private void onRefused(String reason) {
-    boolean namedOthers = config.isGiven(Settings.CLUSTER) || config.isGiven(Settings.JOIN);
+    boolean namedOthers = config.isGiven(NodeKeys.CLUSTER) || config.isGiven(NodeKeys.JOIN);
     post(() -> {
       if (!serving || (namedOthers && clock.nowMs() - startedMs < STARTING_MS)) {
         throw new ConfigException(reason);

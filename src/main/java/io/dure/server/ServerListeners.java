@@ -3,6 +3,8 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.Listener;
 import io.dure.net.ListenerSecurity;
@@ -56,10 +58,8 @@ final class ServerListeners {
             .findFirst()
             .map(Logins::passwords)
             .orElseGet(() -> UserPasswords.of(users));
-    brokers =
-        new BrokerSecurity(
-            securities.getFirst(), AuthorizerServerSettings.authorizer(config).map(users::brokers));
-    boolean hasPeers = config.isGiven(Settings.CLUSTER) || config.isGiven(Settings.JOIN);
+    brokers = new BrokerSecurity(securities.getFirst(), config.authorizer().map(users::brokers));
+    boolean hasPeers = config.isGiven(NodeKeys.CLUSTER) || config.isGiven(NodeKeys.JOIN);
     if (hasPeers) {
       BrokerCredentialsCheck.checkUsable(configs.getFirst().name(), brokers);
     }

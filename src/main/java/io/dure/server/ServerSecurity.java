@@ -7,6 +7,8 @@ import io.dure.broker.NodeCluster;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
+import io.dure.config.ConfigException;
+import io.dure.config.SecurityKeys;
 import io.dure.net.tls.TlsSettings;
 import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;
@@ -49,7 +51,7 @@ final class ServerSecurity {
   /** Makes or fetches the certificates that the settings name, as far as they are missing. */
   static ServerSecurity open(Config config, FileDisk disk, Clock clock)
       throws ConfigException, InterruptedException {
-    if (!config.get(SecureSettings.SECURE)) {
+    if (!config.get(SecurityKeys.SECURE)) {
       return new ServerSecurity(config, Optional.empty());
     }
     SecureSettings.requireTls(config);
@@ -73,7 +75,7 @@ final class ServerSecurity {
       listener.advertised().ifPresent(own::add);
     }
     Set<String> hosts = new TreeSet<>(OwnHosts.of(own));
-    hosts.addAll(config.list(SecureSettings.HOSTS));
+    hosts.addAll(config.list(SecurityKeys.SECURE_HOSTS));
     return hosts;
   }
 

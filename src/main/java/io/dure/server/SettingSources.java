@@ -1,7 +1,9 @@
 package io.dure.server;
 
-import io.dure.config.SettingValues;
-import io.dure.config.SettingsException;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.Setting;
+import io.dure.config.file.SettingValues;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +29,7 @@ record SettingSources(
     var image = new ImageVariables(variables);
     var written = new HashMap<>(defaults);
     // These two are added last, if no other setting has decided them.
-    written.keySet().removeAll(Set.of(Settings.LISTENERS.key(), Settings.LOG_DIRS.key()));
+    written.keySet().removeAll(Set.of(NodeKeys.LISTENERS.key(), NodeKeys.LOG_DIRS.key()));
     Optional.ofNullable(System.getProperty(JaasFile.KEY))
         .ifPresent(file -> written.put(JaasFile.KEY, file));
     written.putAll(files);
@@ -42,9 +44,9 @@ record SettingSources(
     EnvironmentSettings.matchListenerNames(all, overrides.keySet());
     image.addSecrets(all);
     new BitnamiSecurity(image).apply(all);
-    DataLocation.apply(all, fallback, overrides.containsKey(Settings.LOG_DIRS.key()));
+    DataLocation.apply(all, fallback, overrides.containsKey(NodeKeys.LOG_DIRS.key()));
     boolean ownNodeId =
-        flags.containsKey(Settings.NODE_ID.key()) || variables.containsKey("DURE_NODE_ID");
+        flags.containsKey(NodeKeys.NODE_ID.key()) || variables.containsKey("DURE_NODE_ID");
     ZooKeeperSettings.applyBrokerId(all, ownNodeId);
     return all;
   }
@@ -53,7 +55,7 @@ record SettingSources(
       Map<String, String> written, Map<String, String> environment) throws ConfigException {
     var withProviders = new HashMap<>(written);
     withProviders.keySet().removeIf(key -> !key.startsWith("config.providers"));
-    for (Setting<?> setting : Set.<Setting<?>>of(Settings.LISTENERS, Settings.LOG_DIRS)) {
+    for (Setting<?> setting : Set.<Setting<?>>of(NodeKeys.LISTENERS, NodeKeys.LOG_DIRS)) {
       Optional.ofNullable(defaults.get(setting.key()))
           .ifPresent(value -> withProviders.put(setting.key(), value));
     }
@@ -62,10 +64,6 @@ record SettingSources(
 
   private static Map<String, String> resolve(
       Map<String, String> written, Map<String, String> environment) throws ConfigException {
-    try {
-      return new HashMap<>(SettingValues.resolve(written, environment));
-    } catch (SettingsException e) {
-      throw new ConfigException(String.valueOf(e.getMessage()));
-    }
+    return new HashMap<>(SettingValues.resolve(written, environment));
   }
 }

@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,10 @@ package io.dure.server;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.SimilarName;
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ConfigKey;
+import io.dure.config.ConfigException;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -124,7 +126,7 @@ final class UnusedSettings {
     if (RefusedSettings.isForClients(key)) {
       return "a client's setting, which a broker does not use";
     }
-    if (BrokerKeys.find(key).isPresent()) {
+    if (Settings.find(Scope.BROKER, key).isPresent()) {
       return "set while brokers run: " + DURE + " config set broker all KEY=VALUE";
     }
     if (kafka.has(key) || key.startsWith("zookeeper.")) {
@@ -156,18 +158,19 @@ final class UnusedSettings {
     if (kafka.has(key) || ADVICE.containsKey(key) || isOurs(key)) {
       return Optional.empty();
     }
-    Optional<String> ofTopics = BrokerKeys.defaultOf(key);
+    Optional<String> ofTopics =
+        Settings.find(Scope.TOPIC, key).flatMap(Setting::synonym).map(Setting::key);
     if (ofTopics.isPresent()) {
       return ofTopics;
     }
     Set<String> names = new HashSet<>(kafka.names());
-    Settings.ALL.forEach(setting -> names.add(setting.key()));
-    BrokerKeys.all().stream().map(ConfigKey::name).forEach(names::add);
+    Settings.of(Scope.NODE).forEach(setting -> names.add(setting.key()));
+    Settings.of(Scope.BROKER).forEach(setting -> names.add(setting.key()));
     return SimilarName.of(key, names);
   }
 
   private static boolean isOurs(String key) {
-    return Settings.ALL.stream().anyMatch(setting -> setting.key().equals(key))
-        || BrokerKeys.find(key).isPresent();
+    return Settings.find(Scope.NODE, key).isPresent()
+        || Settings.find(Scope.BROKER, key).isPresent();
   }
 }

@@ -2,6 +2,7 @@ package io.dure.server;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -3,6 +3,7 @@ package io.dure.server;
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import io.dure.net.BrokerSecurity;
 import io.dure.net.ControllerListener;
 import io.dure.net.SocketLoop;

@@ -1,6 +1,7 @@
 package io.dure.server;
 
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import io.dure.server.VoterConfig.Voter;
 import io.dure.wire.PeerHello;
 import java.util.HashMap;

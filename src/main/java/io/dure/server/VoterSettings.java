@@ -2,6 +2,10 @@ package io.dure.server;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.Addresses;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SaslKeys;
 import io.dure.server.VoterConfig.Role;
 import io.dure.server.VoterConfig.Voter;
 import java.util.ArrayList;
@@ -44,20 +48,20 @@ final class VoterSettings {
     var adapted = new HashMap<>(given);
     INTER_BROKER_LISTENER.forEach(adapted::remove);
     if (given.containsKey(MECHANISM)) {
-      adapted.remove(LoginServerSettings.MECHANISM_BETWEEN_BROKERS.key());
+      adapted.remove(SaslKeys.MECHANISM_BETWEEN_BROKERS.key());
     }
-    String self = given.getOrDefault(Settings.NODE_ID.key(), "").strip();
+    String self = given.getOrDefault(NodeKeys.NODE_ID.key(), "").strip();
     for (Voter voter : voters(given, VOTERS)) {
       if (voter.id().filter(id -> self.equals(Integer.toString(id.value()))).isPresent()
           && !voter.address().host().equals("0.0.0.0")) {
-        adapted.putIfAbsent(Settings.ADVERTISED_LISTENERS.key(), voter.address().toString());
+        adapted.putIfAbsent(NodeKeys.ADVERTISED_LISTENERS.key(), voter.address().toString());
       }
     }
     return adapted;
   }
 
   private static boolean hasOnlyControllerListeners(Map<String, String> given) {
-    List<String> listeners = names(given, Settings.LISTENERS.key());
+    List<String> listeners = names(given, NodeKeys.LISTENERS.key());
     List<String> controllers = names(given, LISTENER_NAMES);
     return !listeners.isEmpty()
         && listeners.stream()
@@ -73,7 +77,7 @@ final class VoterSettings {
       Map<String, String> given, KafkaListeners listeners, Set<String> used)
       throws ConfigException {
     used.add(CLUSTER_ID);
-    if (given.containsKey(Settings.CLUSTER.key()) || given.containsKey(Settings.JOIN.key())) {
+    if (given.containsKey(NodeKeys.CLUSTER.key()) || given.containsKey(NodeKeys.JOIN.key())) {
       return Optional.empty();
     }
     String key = items(given, VOTERS).isEmpty() ? BOOTSTRAP_SERVERS : VOTERS;
@@ -141,11 +145,11 @@ final class VoterSettings {
 
   private static Voter voter(String entry) throws ConfigException {
     int at = entry.indexOf('@');
-    Endpoint address = Setting.readAddress(entry.substring(at + 1).replaceFirst("^\\w+://", ""));
+    Endpoint address = Addresses.read(entry.substring(at + 1).replaceFirst("^\\w+://", ""));
     return at < 0
         ? new Voter(Optional.empty(), address)
         : new Voter(
-            Optional.of(new NodeId(Settings.NODE_ID.read(entry.substring(0, at)))), address);
+            Optional.of(new NodeId(NodeKeys.NODE_ID.read(entry.substring(0, at)))), address);
   }
 
   private static Set<Role> roles(Map<String, String> given) throws ConfigException {

@@ -1,5 +1,8 @@
 package io.dure.server;
 
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,7 +10,7 @@ import java.util.Optional;
 /** Applies or rejects the identity and membership settings of Kafka's ZooKeeper mode. */
 final class ZooKeeperSettings {
   private static final String BROKER_ID = "broker.id";
-  private static final String NODE_ID = Settings.NODE_ID.key();
+  private static final String NODE_ID = NodeKeys.NODE_ID.key();
 
   /** Kafka's value for an id that is generated. */
   private static final String GENERATED = "-1";
@@ -35,9 +38,9 @@ final class ZooKeeperSettings {
     if (text.isEmpty() || text.equals(GENERATED)) {
       return;
     }
-    int id = Setting.number(BROKER_ID, "", 0, Integer.MAX_VALUE, 0, "").read(text);
+    int id = NodeKeys.NODE_ID.type().read(BROKER_ID, text);
     if (settings.containsKey(NODE_ID)) {
-      if (Settings.NODE_ID.read(settings.get(NODE_ID)) == id) {
+      if (NodeKeys.NODE_ID.read(settings.get(NODE_ID)) == id) {
         settings.remove(BROKER_ID);
       } else if (!overridden) {
         throw new ConfigException(
@@ -62,9 +65,9 @@ final class ZooKeeperSettings {
   static void rejectCluster(Map<String, String> settings) throws ConfigException {
     boolean namesMembers =
         List.of(
-                Settings.CLUSTER.key(),
-                Settings.JOIN.key(),
-                SecureSettings.JOIN_TOKEN.key(),
+                NodeKeys.CLUSTER.key(),
+                NodeKeys.JOIN.key(),
+                SecurityKeys.JOIN_TOKEN.key(),
                 VoterSettings.VOTERS,
                 VoterSettings.BOOTSTRAP_SERVERS)
             .stream()
@@ -89,11 +92,11 @@ final class ZooKeeperSettings {
         return Optional.of(key + "=" + value);
       }
     }
-    return InitialTopics.SETTING
-        .read(settings.getOrDefault(InitialTopics.SETTING.key(), ""))
+    return NodeKeys.CREATE_TOPICS
+        .read(settings.getOrDefault(NodeKeys.CREATE_TOPICS.key(), ""))
         .stream()
         .filter(topic -> topic.replicas() > 1)
-        .map(topic -> "the topic " + topic.name() + " of " + InitialTopics.SETTING.key())
+        .map(topic -> "the topic " + topic.name() + " of " + NodeKeys.CREATE_TOPICS.key())
         .findFirst();
   }
 }

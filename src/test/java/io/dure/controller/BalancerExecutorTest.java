@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.balance.BrokerDuty;
 import io.dure.base.NodeId;
-import io.dure.metadata.BrokerKeys;
+import io.dure.config.BalanceKeys;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.PartitionImage;
@@ -193,7 +193,7 @@ class BalancerExecutorTest {
   @Test
   void aSwitchedOffBalancerTellsButDoesNothing() {
     create("t", 12);
-    set(ConfigResource.ALL_BROKERS, BrokerKeys.BALANCE, "false");
+    set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE.key(), "false");
     join(4);
     pass(10_000);
 
@@ -204,7 +204,7 @@ class BalancerExecutorTest {
     assertThat(told.brokers()).containsEntry(node(4), BrokerDuty.OPEN);
     assertThat(told.underWay()).isEmpty();
 
-    set(ConfigResource.ALL_BROKERS, BrokerKeys.BALANCE, "true");
+    set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE.key(), "true");
     pass(30_000);
     assertThat(copies(4)).containsExactly(9, 9, 9, 9);
   }
@@ -247,7 +247,7 @@ class BalancerExecutorTest {
     join(4);
     create("t", 12);
 
-    list(BrokerKeys.DECOMMISSIONED, 4);
+    list(BalanceKeys.DECOMMISSIONED.key(), 4);
     pass(30_000);
 
     assertThat(copies(4)).containsExactly(12, 12, 12, 0);
@@ -262,7 +262,7 @@ class BalancerExecutorTest {
   @Test
   void withoutAnotherBrokerADecommissionedOneLeavesFewerCopies() {
     create("t", 6);
-    list(BrokerKeys.DECOMMISSIONED, 3);
+    list(BalanceKeys.DECOMMISSIONED.key(), 3);
     pass(20_000);
 
     assertThat(copies(3)).containsExactly(6, 6, 0);
@@ -274,7 +274,7 @@ class BalancerExecutorTest {
   }
 
   private void leave(int broker) {
-    list(BrokerKeys.DECOMMISSIONED, broker);
+    list(BalanceKeys.DECOMMISSIONED.key(), broker);
     pass(20_000);
     die(broker);
     pass(2_000);
@@ -343,7 +343,7 @@ class BalancerExecutorTest {
   @Test
   void aDrainedBrokerLeadsNothingAndKeepsItsCopies() {
     create("t", 12);
-    list(BrokerKeys.DRAINED, 2);
+    list(BalanceKeys.DRAINED.key(), 2);
     pass(5_000);
 
     assertThat(copies(3)).containsExactly(12, 12, 12);
@@ -351,7 +351,7 @@ class BalancerExecutorTest {
     create("u", 3);
     assertThat(leads(3)[1]).isZero();
 
-    unlist(BrokerKeys.DRAINED, 2);
+    unlist(BalanceKeys.DRAINED.key(), 2);
     pass(10_000);
     assertThat(leads(3)).containsExactly(5, 5, 5);
   }
@@ -487,7 +487,7 @@ class BalancerExecutorTest {
       placed.add(new Command.Assignment(i, nodes(first, first % 2 == 0 ? first - 1 : first + 1)));
     }
     cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, placed, Map.of(), false));
-    set(ConfigResource.ALL_BROKERS, BrokerKeys.BALANCE_PLACED, "true");
+    set(ConfigResource.ALL_BROKERS, BalanceKeys.BALANCE_PLACED.key(), "true");
     pass(10_000);
     assertThat(copies(4)).containsExactly(8, 8, 8, 8);
     bytes = partition -> partition.id().index() % 4 < 2 ? 4 * GB : GB;
@@ -650,8 +650,8 @@ class BalancerExecutorTest {
   void whatMakesNoSenseIsRefused() {
     for (Map.Entry<ConfigResource, String> wrong :
         List.of(
-            Map.entry(ConfigResource.ALL_BROKERS, BrokerKeys.DRAINED),
-            Map.entry(ConfigResource.broker(node(1)), BrokerKeys.BALANCE))) {
+            Map.entry(ConfigResource.ALL_BROKERS, BalanceKeys.DRAINED.key()),
+            Map.entry(ConfigResource.broker(node(1)), BalanceKeys.BALANCE.key()))) {
       CommandResult.ConfigsAltered answer =
           (CommandResult.ConfigsAltered)
               cluster.ask(
@@ -664,7 +664,7 @@ class BalancerExecutorTest {
                                   new Command.ConfigChange(
                                       wrong.getValue(),
                                       Command.Change.SET,
-                                      wrong.getValue().equals(BrokerKeys.DRAINED)
+                                      wrong.getValue().equals(BalanceKeys.DRAINED.key())
                                           ? "1,77"
                                           : "false")))),
                       false));

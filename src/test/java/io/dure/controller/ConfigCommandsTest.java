@@ -3,9 +3,9 @@ package io.dure.controller;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.config.GroupKeys;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.Feature;
-import io.dure.metadata.GroupKeys;
 import io.dure.wire.WireError;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,12 @@ package io.dure.controller;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ConfigKey;
+import io.dure.config.BalanceKeys;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.TopicSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -72,7 +74,7 @@ class EveryBrokerSettingTest {
    * Accepted because Kafka's tools set it together with others; it has no effect, as replicas do
    * not move between folders here.
    */
-  private static final String TAKEN_FOR_TOOLS = BrokerKeys.FOLDER_THROTTLE;
+  private static final String TAKEN_FOR_TOOLS = BalanceKeys.FOLDER_THROTTLE.key();
 
   /**
    * Settings of parts that Dure does not have, or that get their size when a node starts. They
@@ -139,13 +141,13 @@ class EveryBrokerSettingTest {
   @ParameterizedTest
   @MethodSource("taken")
   void isTakenAsWhatItIsTheDefaultOf(String name) {
-    ConfigKey key = BrokerKeys.find(name).orElseThrow();
+    Setting<?> key = Settings.find(Scope.BROKER, name).orElseThrow();
     boolean isRate = name.endsWith(".throttled.rate");
 
     assertThat(set(name, key.defaultValue()).isDone()).isTrue();
     assertThat(
-            TopicSettings.all().stream()
-                .map(topic -> BrokerKeys.defaultOf(topic.name()))
+            Settings.of(Scope.TOPIC).stream()
+                .map(topic -> topic.synonym().map(Setting::key))
                 .filter(Optional.of(name)::equals))
         .hasSize(isRate ? 0 : 1);
   }
@@ -166,7 +168,7 @@ class EveryBrokerSettingTest {
   @Test
   void nothingElseIsTakenButOurOwn() {
     var others = new TreeSet<String>();
-    BrokerKeys.all().forEach(key -> others.add(key.name()));
+    Settings.of(Scope.BROKER).forEach(key -> others.add(key.key()));
     TAKEN.forEach(others::remove);
     assertThat(others).containsAll(BROKERS_OWN);
     BROKERS_OWN.forEach(others::remove);
@@ -176,7 +178,7 @@ class EveryBrokerSettingTest {
         .allMatch(name ->
             name.startsWith("balance.")
                 || name.startsWith("brokers.")
-                || name.equals(TopicSettings.DURABILITY)
-                || name.equals(BrokerKeys.COPY_RATE));
+                || name.equals(TopicKeys.DURABILITY.key())
+                || name.equals(BalanceKeys.COPY_RATE.key()));
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.MemoryBudget;
 import io.dure.base.MemoryShare;
 import io.dure.base.NodeId;
-import io.dure.metadata.BrokerKeys;
+import io.dure.config.BalanceKeys;
+import io.dure.config.GroupKeys;
 import io.dure.metadata.ConfigResource;
-import io.dure.metadata.GroupKeys;
 import io.dure.metadata.QuotaEntity;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
@@ -87,7 +87,7 @@ class MetadataMemoryTest {
             List.of(new Command.Growth("t0", 4, Optional.empty())), false));
     assertRejected(acls(1_000, 1));
     assertRejected(credential("b".repeat(100)));
-    assertRejected(config(ConfigResource.group("g"), GroupKeys.SESSION_TIMEOUT_MS, "50000"));
+    assertRejected(config(ConfigResource.group("g"), GroupKeys.SESSION_TIMEOUT_MS.key(), "50000"));
     var entity = QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of("b".repeat(100))));
     var quota = new Command.QuotaChange(entity, Map.of("producer_byte_rate", Optional.of(1e6)));
     assertRejected(new Command.AlterQuotas(List.of(quota), false));
@@ -101,7 +101,7 @@ class MetadataMemoryTest {
 
     assertThat(cluster.create("__consumer_offsets", 16, 3).result().isDone()).isTrue();
     assertThat(cluster.ask(credential("ann"))).isInstanceOf(CommandResult.CredentialsAltered.class);
-    cluster.ask(config(ConfigResource.ALL_BROKERS, BrokerKeys.DRAINED, "2"));
+    cluster.ask(config(ConfigResource.ALL_BROKERS, BalanceKeys.DRAINED.key(), "2"));
     assertThat(cluster.image.isDrained(new NodeId(2))).isTrue();
     cluster.gone(3);
     cluster.answerAllFences();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
-import io.dure.metadata.BrokerKeys;
+import io.dure.config.BalanceKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.MetadataRecord;
@@ -138,7 +138,7 @@ class QuorumVoterPlannerTest {
     System.arraycopy(brokers(4), 0, all, 0, 4);
     all[4] =
         new MetadataRecord.ConfigChanged(
-            ConfigResource.ALL_BROKERS, BrokerKeys.DECOMMISSIONED, Optional.of("1"));
+            ConfigResource.ALL_BROKERS, BalanceKeys.DECOMMISSIONED.key(), Optional.of("1"));
     lead(nodes(1, 2, 3), all);
 
     assertThat(settled(1, 2, 3, 4)).containsExactly(nodes(1, 2, 3, 4));

@@ -4,7 +4,7 @@ import static io.dure.controller.TestCluster.node;
 import static io.dure.controller.TestCluster.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.BrokerKeys;
+import io.dure.config.BalanceKeys;
 import io.dure.metadata.ConfigResource;
 import io.dure.wire.WireError;
 import java.util.List;
@@ -66,7 +66,8 @@ class RequestedElectionsTest {
                     new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS),
                     false,
                     List.of(
-                        new Command.ConfigChange(BrokerKeys.DRAINED, Command.Change.SET, "2")))),
+                        new Command.ConfigChange(
+                            BalanceKeys.DRAINED.key(), Command.Change.SET, "2")))),
             false));
 
     assertThat(elect().error()).isEqualTo(WireError.PREFERRED_LEADER_NOT_AVAILABLE);

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.TopicId;
-import io.dure.metadata.GroupKeys;
+import io.dure.config.GroupKeys;
+import io.dure.config.TopicKeys;
 import io.dure.wire.WireError;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,7 +233,7 @@ class TopicCommandsTest {
 
     CommandResult.TopicCreation creation = cluster.create(configured("retention.ms", "1000"));
 
-    assertThat(creation.configs().longValue("retention.ms")).isEqualTo(1000);
+    assertThat(creation.configs().get(TopicKeys.RETENTION_MS)).isEqualTo(1000);
     assertThat(cluster.topic("t").configs()).containsExactly(Map.entry("retention.ms", "1000"));
   }
 

@@ -3,6 +3,10 @@ package io.dure.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +20,8 @@ class TopicSettingsTest {
 
   @Test
   void everyDefaultIsAValueThatMayBeSet() {
-    for (ConfigKey setting : TopicSettings.all()) {
-      assertThat(setting.refusal(setting.defaultValue())).as(setting.name()).isEmpty();
+    for (Setting<?> setting : Settings.of(Scope.TOPIC)) {
+      assertThat(setting.rejection(setting.defaultValue())).as(setting.key()).isEmpty();
     }
   }
 
@@ -36,19 +40,19 @@ class TopicSettingsTest {
     Map<String, String> started = Map.of("log.retention.ms", "4", "message.max.bytes", "5");
 
     TopicSettings own = TopicSettings.inForce(Map.of("retention.ms", "1"), image, one, started);
-    assertThat(own.longValue("retention.ms")).isEqualTo(1);
-    assertThat(own.layers("retention.ms").stream().map(TopicSettings.Layer::value))
+    assertThat(own.get(TopicKeys.RETENTION_MS)).isEqualTo(1);
+    assertThat(own.layers(TopicKeys.RETENTION_MS).stream().map(TopicSettings.Layer::value))
         .containsExactly("1", "2", "3", "4", "604800000");
-    assertThat(own.layers("retention.ms").stream().map(TopicSettings.Layer::source))
+    assertThat(own.layers(TopicKeys.RETENTION_MS).stream().map(TopicSettings.Layer::source))
         .containsExactly(TopicSettings.Source.values());
     TopicSettings onOne = TopicSettings.inForce(Map.of(), image, one, started);
-    assertThat(onOne.longValue("retention.ms")).isEqualTo(2);
+    assertThat(onOne.get(TopicKeys.RETENTION_MS)).isEqualTo(2);
     TopicSettings onTwo = TopicSettings.inForce(Map.of(), image, two, started);
-    assertThat(onTwo.longValue("retention.ms")).isEqualTo(3);
-    assertThat(onTwo.intValue("max.message.bytes")).isEqualTo(5);
-    assertThat(onTwo.intValue("segment.bytes")).isEqualTo(1 << 30);
+    assertThat(onTwo.get(TopicKeys.RETENTION_MS)).isEqualTo(3);
+    assertThat(onTwo.get(TopicKeys.MAX_MESSAGE_BYTES)).isEqualTo(5);
+    assertThat(onTwo.get(TopicKeys.SEGMENT_BYTES)).isEqualTo(1 << 30);
     TopicSettings elsewhere = TopicSettings.inForce(Map.of(), ClusterImage.EMPTY, two, started);
-    assertThat(elsewhere.longValue("retention.ms")).isEqualTo(4);
+    assertThat(elsewhere.get(TopicKeys.RETENTION_MS)).isEqualTo(4);
   }
 
   @Test
@@ -58,20 +62,20 @@ class TopicSettingsTest {
 
     TopicSettings tiny = TopicSettings.of(Map.of("internal.segment.bytes", "1000"));
     assertThat(tiny.segmentBytes()).isEqualTo(1_000);
-    assertThat(tiny.shown()).hasSize(TopicSettings.all().size() + 1);
+    assertThat(tiny.shown()).hasSize(Settings.of(Scope.TOPIC).size() + 1);
     TopicSettings usual = TopicSettings.of(Map.of("segment.bytes", "2000000"));
     assertThat(usual.segmentBytes()).isEqualTo(2_000_000);
-    assertThat(usual.shown()).hasSameSizeAs(TopicSettings.all());
+    assertThat(usual.shown()).hasSameSizeAs(Settings.of(Scope.TOPIC));
   }
 
   @Test
   void ownSettingsCountBeforeDefaults() {
     TopicSettings settings = TopicSettings.of(Map.of("retention.ms", "60000"));
 
-    assertThat(settings.longValue("retention.ms")).isEqualTo(60_000);
-    assertThat(settings.isOwn("retention.ms")).isTrue();
-    assertThat(settings.intValue("segment.bytes")).isEqualTo(1 << 30);
-    assertThat(settings.isOwn("segment.bytes")).isFalse();
+    assertThat(settings.get(TopicKeys.RETENTION_MS)).isEqualTo(60_000);
+    assertThat(settings.isOwn(TopicKeys.RETENTION_MS)).isTrue();
+    assertThat(settings.get(TopicKeys.SEGMENT_BYTES)).isEqualTo(1 << 30);
+    assertThat(settings.isOwn(TopicKeys.SEGMENT_BYTES)).isFalse();
   }
 
   @Test

@@ -3,8 +3,8 @@ package io.dure.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.config.BalanceKeys;
 import io.dure.controller.Command;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ConfigResource;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
@@ -124,7 +124,7 @@ class PlannedStopTest {
   private void empty(NodeId node) {
     var change =
         new Command.ConfigChange(
-            BrokerKeys.DECOMMISSIONED, Command.Change.SET, Integer.toString(node.value()));
+            BalanceKeys.DECOMMISSIONED.key(), Command.Change.SET, Integer.toString(node.value()));
     var all = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
     var alteration = new Command.Alteration(all, false, List.of(change));
     client

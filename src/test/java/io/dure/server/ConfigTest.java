@@ -4,6 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.StorageKeys;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -20,9 +26,9 @@ class ConfigTest {
   void allSettingsHaveDefaults() throws ConfigException {
     Config config = config();
 
-    assertThat(config.get(Settings.LISTENERS)).isEqualTo(new Endpoint("127.0.0.1", 9092));
-    assertThat(config.get(Settings.LOG_DIRS)).isEqualTo("dure-data");
-    assertThat(config.isGiven(Settings.NODE_ID)).isFalse();
+    assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("127.0.0.1", 9092));
+    assertThat(config.get(NodeKeys.LOG_DIRS)).isEqualTo("dure-data");
+    assertThat(config.isGiven(NodeKeys.NODE_ID)).isFalse();
     assertThat(config.withoutEffect()).isEmpty();
   }
 
@@ -34,9 +40,8 @@ class ConfigTest {
             "group.consumer.assignors=range,"
                 + " org.apache.kafka.coordinator.group.assignor.UniformAssignor");
 
-    assertThat(config.get(GroupServerSettings.CONSUMER_ASSIGNORS))
-        .containsExactly("range", "uniform");
-    assertThat(config().get(GroupServerSettings.CONSUMER_ASSIGNORS))
+    assertThat(config.get(CoordinatorKeys.CONSUMER_ASSIGNORS)).containsExactly("range", "uniform");
+    assertThat(config().get(CoordinatorKeys.CONSUMER_ASSIGNORS))
         .containsExactly("uniform", "range");
     assertThat(config.withoutEffect()).isEmpty();
   }
@@ -78,10 +83,10 @@ class ConfigTest {
             "--console",
             "off");
 
-    assertThat(config.get(Settings.NODE_ID)).isEqualTo(3);
-    assertThat(config.get(Settings.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 7000));
-    assertThat(config.get(Settings.ADVERTISED_LISTENERS)).isEqualTo(new Endpoint("broker3", 7000));
-    assertThat(config.list(Settings.CLUSTER)).containsExactly("a:1", "b:2");
+    assertThat(config.get(NodeKeys.NODE_ID)).isEqualTo(3);
+    assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 7000));
+    assertThat(config.get(NodeKeys.ADVERTISED_LISTENERS)).isEqualTo(new Endpoint("broker3", 7000));
+    assertThat(config.list(NodeKeys.CLUSTER)).containsExactly("a:1", "b:2");
   }
 
   @Test
@@ -119,8 +124,8 @@ class ConfigTest {
 
     Config config = config("-c", "num.partitions=6", "--config", file.toString());
 
-    assertThat(config.get(Settings.NUM_PARTITIONS)).isEqualTo(6);
-    assertThat(config.get(Settings.MESSAGE_MAX_BYTES)).isEqualTo(2000);
+    assertThat(config.get(StorageKeys.NUM_PARTITIONS)).isEqualTo(6);
+    assertThat(config.topicDefaults()).containsEntry("message.max.bytes", "2000");
   }
 
   @Test
@@ -146,7 +151,7 @@ class ConfigTest {
   void severalDataFoldersAreRefusedUnlessOneFolderHasThatName() throws Exception {
     assertThatThrownBy(() -> config("-c", "log.dirs=/a,/b")).hasMessageContaining("one folder");
     Path odd = Files.createDirectory(folder.resolve("a,b"));
-    assertThat(config("--data", odd.toString()).get(Settings.LOG_DIRS)).isEqualTo(odd.toString());
+    assertThat(config("--data", odd.toString()).get(NodeKeys.LOG_DIRS)).isEqualTo(odd.toString());
   }
 
   @Test
@@ -176,16 +181,16 @@ class ConfigTest {
 
   @Test
   void addressesMayBeWrittenAsKafkaDoes() throws ConfigException {
-    assertThat(config("-c", "listeners=PLAINTEXT://:9093").get(Settings.LISTENERS))
+    assertThat(config("-c", "listeners=PLAINTEXT://:9093").get(NodeKeys.LISTENERS))
         .isEqualTo(new Endpoint("0.0.0.0", 9093));
-    assertThat(config("--listen", "[::1]:9093").get(Settings.LISTENERS))
+    assertThat(config("--listen", "[::1]:9093").get(NodeKeys.LISTENERS))
         .isEqualTo(new Endpoint("::1", 9093));
   }
 
   @Test
   void everySettingIsExplainedAndItsDefaultAllowed() throws ConfigException {
     var keys = new HashSet<String>();
-    for (Setting<?> setting : Settings.ALL) {
+    for (Setting<?> setting : Settings.STARTUP) {
       assertThat(keys.add(setting.key())).as(setting.key()).isTrue();
       assertThat(setting.text()).as(setting.key()).endsWith(".");
       if (!setting.defaultValue().isEmpty()) {

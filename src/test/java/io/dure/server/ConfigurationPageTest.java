@@ -2,21 +2,54 @@ package io.dure.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ClientMetricsKeys;
-import io.dure.metadata.ConfigKey;
-import io.dure.metadata.GroupKeys;
-import io.dure.metadata.TopicSettings;
+import io.dure.config.NetworkKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.OAuthKeys;
+import io.dure.config.SaslKeys;
+import io.dure.config.Scope;
+import io.dure.config.Section;
+import io.dure.config.SecurityKeys;
+import io.dure.config.Setting;
+import io.dure.config.Setting.Trait;
+import io.dure.config.Settings;
+import io.dure.config.TlsKeys;
+import io.dure.config.ValueType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** {@code docs/configuration.md} must match the declarations of the settings. */
 class ConfigurationPageTest {
   private static final Path PAGE = Path.of("docs/configuration.md");
 
+  private static final String INTRODUCTION =
+      """
+      # Settings
+
+      Generated from the declarations in the package `config` by `ConfigurationPageTest`.
+
+      Give broker settings with `./dure start -c key=value`, or in a file with `--config`; see also
+      [Files written for Kafka](#files-written-for-kafka). A name that is given with `-c` and closely resembles a setting's name is
+      rejected. Settings for TLS and SASL may be given for one listener: `listener.name.NAME.KEY`.
+
+      | update | meaning |
+      |---|---|
+      | restart | read at startup |
+      | per broker | can also be changed with `kafka-configs --entity-type brokers`, for one broker or (`--entity-default`) all |
+      | cluster-wide | can also be changed with `kafka-configs`, but only for all brokers |
+      | runtime only | has no effect if it is given at startup |
+      """;
+  private static final String TOPICS =
+      """
+      A topic without a value of its own uses the broker synonym: the value set at runtime for this broker, else the one set for all
+      brokers, else the one given at startup, else the default. At runtime, brokers accept `min.insync.replicas` and `durability` only
+      cluster-wide. At startup, they also accept `log.retention.minutes`, `log.retention.hours` and `log.roll.hours`.
+
+      """;
   private static final String KAFKA_FILES =
       """
 
@@ -61,93 +94,87 @@ class ConfigurationPageTest {
 
   @Test
   void theNumberOfSettingsStaysSmall() {
-    assertThat(Settings.ALL)
-        .filteredOn(setting -> !TlsServerSettings.OF_KAFKA.contains(setting))
-        .filteredOn(setting -> !AuthorizerServerSettings.OF_KAFKA.contains(setting))
-        .filteredOn(setting -> !LoginServerSettings.OF_KAFKA.contains(setting))
-        .filteredOn(setting -> !TokenServerSettings.OF_KAFKA.contains(setting))
-        .filteredOn(setting -> !QuotaServerSettings.OF_KAFKA.contains(setting))
-        // These two stand for variables of Kafka's images.
-        .filteredOn(setting -> !setting.equals(InitialTopics.SETTING))
-        .filteredOn(setting -> !setting.equals(InitialUsers.SETTING))
+    List<Setting<?>> exempt = new ArrayList<>(TlsKeys.KEYS.settings());
+    exempt.remove(TlsKeys.ALLOW_PLAINTEXT);
+    exempt.addAll(SaslKeys.KEYS.settings());
+    exempt.addAll(OAuthKeys.KEYS.settings());
+    Collections.addAll(
+        exempt,
+        SecurityKeys.AUTHORIZER,
+        SecurityKeys.SUPER_USERS,
+        SecurityKeys.ALLOW_EVERYONE,
+        NetworkKeys.QUOTA_SAMPLES,
+        NetworkKeys.QUOTA_SAMPLE_SECONDS);
+    // These two stand for variables of Kafka's images.
+    Collections.addAll(exempt, NodeKeys.CREATE_TOPICS, NodeKeys.CREATE_USERS);
+    assertThat(Settings.STARTUP)
+        .filteredOn(setting -> !exempt.contains(setting))
         .hasSizeLessThanOrEqualTo(64);
   }
 
   private static String page() {
-    var page = new StringBuilder();
-    page.append(
-        """
-        # Settings
-
-        Made from the declarations in the code by `ConfigurationPageTest`.
-
-        ## Of a node, at its start
-
-        `./dure start -c key=value`, or in a file with `--config`. Besides these, every default of topics' settings below may be
-        given (also as `log.retention.minutes`, `log.retention.hours`, `log.roll.hours`).
-
-        Settings for TLS and SASL may be given for one listener: `listener.name.NAME.KEY`. A name that is given with `-c` and closely
-        resembles a setting's name is rejected. See also [Files written for Kafka](#files-written-for-kafka).
-
-        | key | default | allowed | |
-        |---|---|---|---|
-        """);
-    for (Setting<?> setting : Settings.ALL) {
-      String value = setting == Settings.LOOPS ? "half the processors" : setting.defaultValue();
-      page.append(
-          "| `%s` | %s | %s | %s |%n"
-              .formatted(setting.key(), code(value), setting.range(), setting.text()));
+    var page = new StringBuilder(INTRODUCTION);
+    for (Section section : Settings.SECTIONS) {
+      Scope scope = section.settings().getLast().scope();
+      page.append("\n## %s\n\n%s".formatted(section.title(), introduction(scope)));
+      String column = scope == Scope.NODE || scope == Scope.BROKER ? "update" : "broker synonym";
+      page.append("| key | default | allowed | %s | description |\n".formatted(column));
+      page.append("|---|---|---|---|---|\n");
+      for (Setting<?> setting : section.settings()) {
+        if (!setting.is(Trait.INTERNAL) && !Settings.TOPIC_DEFAULTS.contains(setting)) {
+          page.append(
+              "| `%s` | %s | %s | %s | %s |\n"
+                  .formatted(
+                      setting.key(),
+                      defaultValue(setting),
+                      allowed(setting.type()),
+                      updateOrSynonym(setting),
+                      setting.text()));
+        }
+      }
     }
-    page.append(KAFKA_FILES);
-    section(
-        page,
-        "Of brokers, while they run",
-        "`kafka-configs --entity-type brokers`, for one or (`--entity-default`) all;"
-            + " `min.insync.replicas` only for all.",
-        BrokerKeys.all());
-    section(
-        page,
-        "Of topics",
-        "In force is the topic's own value, else the broker's, else that of all brokers, else what"
-            + " the node was started with, else the default.",
-        TopicSettings.all());
-    section(page, "Of groups", "`kafka-configs --entity-type groups`.", GroupKeys.all());
-    section(
-        page,
-        "Of subscriptions to clients' metrics",
-        "`kafka-configs --entity-type client-metrics`. What clients push is seen in the console.",
-        ClientMetricsKeys.all());
-    return page.toString();
+    return page.append(KAFKA_FILES).toString();
   }
 
-  private static void section(
-      StringBuilder page, String title, String text, Collection<ConfigKey> keys) {
-    page.append(
-        "%n## %s%n%n%s%n%n| key | default | allowed | |%n|---|---|---|---|%n"
-            .formatted(title, text));
-    for (ConfigKey key : keys) {
-      page.append(
-          "| `%s` | %s | %s | %s |%n"
-              .formatted(
-                  key.name(), code(key.defaultValue()), allowed(key.kind()), key.documentation()));
-    }
+  private static String introduction(Scope scope) {
+    return switch (scope) {
+      case NODE, BROKER -> "";
+      case TOPIC -> TOPICS;
+      case GROUP -> "Set with `kafka-configs --entity-type groups`.\n\n";
+      case CLIENT_METRICS ->
+          "Set with `kafka-configs --entity-type client-metrics`. The console shows what clients"
+              + " push.\n\n";
+    };
   }
 
-  private static String code(String value) {
+  private static String defaultValue(Setting<?> setting) {
+    if (setting.equals(NetworkKeys.LOOPS)) {
+      return "half the processors";
+    }
+    String value = setting.defaultValue();
+    if (value.equals(Long.toString(Long.MAX_VALUE))) {
+      return "no limit";
+    }
     return value.isEmpty() ? "" : "`" + value + "`";
   }
 
-  private static String allowed(ConfigKey.Kind kind) {
-    return switch (kind) {
-      case ConfigKey.Kind.Flag _ -> "true or false";
-      case ConfigKey.Kind.OneOf one -> "one of " + String.join(", ", one.choices());
-      case ConfigKey.Kind.Whole whole ->
-          whole.max() == Long.MAX_VALUE || whole.max() == Integer.MAX_VALUE
-              ? "from " + whole.min()
-              : whole.min() + " to " + whole.max();
-      case ConfigKey.Kind.Fraction fraction -> fraction.min() + " to " + fraction.max();
-      case ConfigKey.Kind.ListOf list ->
-          list.choices().isEmpty() ? "a list" : "a list of " + String.join(", ", list.choices());
+  private static String allowed(ValueType<?> type) {
+    return type.range()
+        .replaceFirst(" to (%d|%d)$".formatted(Integer.MAX_VALUE, Long.MAX_VALUE), " or more");
+  }
+
+  private static String updateOrSynonym(Setting<?> setting) {
+    return switch (setting.scope()) {
+      case NODE -> "restart";
+      case BROKER ->
+          (setting.is(Trait.CLUSTER_WIDE) ? "cluster-wide" : "per broker")
+              + (setting.is(Trait.RUNTIME_ONLY) ? ", runtime only" : "");
+      case TOPIC, GROUP, CLIENT_METRICS ->
+          setting
+              .synonym()
+              .map(Setting::key)
+              .map(key -> key.equals(setting.key()) ? "same key" : "`" + key + "`")
+              .orElse("");
     };
   }
 }

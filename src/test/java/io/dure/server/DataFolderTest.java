@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import io.dure.runtime.storage.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;

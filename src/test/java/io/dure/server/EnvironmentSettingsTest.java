@@ -3,6 +3,9 @@ package io.dure.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.StorageKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +50,7 @@ class EnvironmentSettingsTest {
   void threeNodesOfApacheKafkasImageAreAClusterOfThree() throws Exception {
     Config config = config(apache(2));
 
-    assertThat(config.get(Settings.NODE_ID)).isEqualTo(2);
+    assertThat(config.get(NodeKeys.NODE_ID)).isEqualTo(2);
     assertThat(config.voters().orElseThrow().voters())
         .hasToString("[1@kafka-1:9093, 2@kafka-2:9093, 3@kafka-3:9093]");
     assertThat(config.notices()).noneMatch(notice -> notice.contains("not known"));
@@ -69,9 +72,9 @@ class EnvironmentSettingsTest {
                 "KAFKA_KRAFT_CLUSTER_ID", "abcdefghijklmnopqrstuv",
                 "ALLOW_PLAINTEXT_LISTENER", "yes"));
 
-    assertThat(config.get(Settings.NODE_ID)).isZero();
-    assertThat(config.list(Settings.CLUSTER)).isEmpty();
-    assertThat(config.get(Settings.AUTO_CREATE_TOPICS)).isFalse();
+    assertThat(config.get(NodeKeys.NODE_ID)).isZero();
+    assertThat(config.list(NodeKeys.CLUSTER)).isEmpty();
+    assertThat(config.get(StorageKeys.AUTO_CREATE_TOPICS)).isFalse();
   }
 
   @Test
@@ -79,12 +82,12 @@ class EnvironmentSettingsTest {
     Map<String, String> variables =
         Map.of("DURE_NUM_PARTITIONS", "5", "KAFKA_NUM_PARTITIONS", "7", "DURE_JVM_OPTS", "-Xmx1g");
 
-    assertThat(config(variables).get(Settings.NUM_PARTITIONS)).isEqualTo(5);
-    assertThat(config(variables, "-c", "num.partitions=9").get(Settings.NUM_PARTITIONS))
+    assertThat(config(variables).get(StorageKeys.NUM_PARTITIONS)).isEqualTo(5);
+    assertThat(config(variables, "-c", "num.partitions=9").get(StorageKeys.NUM_PARTITIONS))
         .isEqualTo(9);
     assertThat(Arguments.settings(List.of("--listen", "127.0.0.1:0"), variables))
         .as("without --env")
-        .containsOnlyKeys(Settings.LISTENERS.key());
+        .containsOnlyKeys(NodeKeys.LISTENERS.key());
   }
 
   @Test

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.NetworkKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
 import io.dure.security.Authorizer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,12 +27,12 @@ class KafkaSettingsTest {
 
   @Test
   void kafkasOwnFilesStartANode() throws ConfigException {
-    assertThat(file("server").get(Settings.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
-    assertThat(file("server").get(Settings.ADVERTISED_LISTENERS))
+    assertThat(file("server").get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
+    assertThat(file("server").get(NodeKeys.ADVERTISED_LISTENERS))
         .isEqualTo(new Endpoint("localhost", 9092));
-    assertThat(file("broker").get(Settings.LISTENERS)).isEqualTo(new Endpoint("localhost", 9092));
-    assertThat(file("controller").get(Settings.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9093));
-    assertThat(file("controller").get(Settings.ADVERTISED_LISTENERS))
+    assertThat(file("broker").get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("localhost", 9092));
+    assertThat(file("controller").get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9093));
+    assertThat(file("controller").get(NodeKeys.ADVERTISED_LISTENERS))
         .isEqualTo(new Endpoint("localhost", 9093));
   }
 
@@ -72,22 +77,22 @@ class KafkaSettingsTest {
     Config config =
         Config.of(Map.of("connections.max.idle.ms", "-1", "queued.max.request.bytes", "-1"));
 
-    assertThat(config.get(Settings.CONNECTIONS_MAX_IDLE_MS)).isEqualTo(Long.MAX_VALUE);
-    assertThat(config.get(Settings.QUEUED_REQUEST_BYTES)).isEqualTo(-1);
+    assertThat(config.get(NetworkKeys.CONNECTIONS_MAX_IDLE_MS)).isEqualTo(Long.MAX_VALUE);
+    assertThat(config.get(NetworkKeys.QUEUED_REQUEST_BYTES)).isEqualTo(-1);
   }
 
   @Test
   void theMinimumHeartbeatIntervalRaisesTheDefault() throws ConfigException {
     Config config = Config.of(Map.of("group.consumer.min.heartbeat.interval.ms", "5000"));
 
-    assertThat(config.get(GroupServerSettings.CONSUMER_HEARTBEAT_MS)).isEqualTo(5000);
-    assertThat(config.textOf(GroupServerSettings.CONSUMER_HEARTBEAT_MS)).isEqualTo("5000");
-    assertThat(config.isGiven(GroupServerSettings.CONSUMER_HEARTBEAT_MS)).isFalse();
+    assertThat(config.get(CoordinatorKeys.CONSUMER_HEARTBEAT_MS)).isEqualTo(5000);
+    assertThat(config.textOf(CoordinatorKeys.CONSUMER_HEARTBEAT_MS)).isEqualTo("5000");
+    assertThat(config.isGiven(CoordinatorKeys.CONSUMER_HEARTBEAT_MS)).isFalse();
   }
 
   @Test
   void theAuthorizerOfKafkaSwitchesAccessListsOn() throws ConfigException {
-    assertThat(AuthorizerServerSettings.authorizer(Config.of(Map.of()))).isEmpty();
+    assertThat(Config.of(Map.of()).authorizer()).isEmpty();
 
     Config config =
         Config.of(
@@ -100,7 +105,7 @@ class KafkaSettingsTest {
                 "true"));
 
     assertThat(config.notices()).isEmpty();
-    assertThat(AuthorizerServerSettings.authorizer(config))
+    assertThat(config.authorizer())
         .contains(new Authorizer(Set.of("User:admin", "User:CN=broker-1,O=Example"), true));
   }
 
@@ -113,7 +118,7 @@ class KafkaSettingsTest {
             Config.of(
                 Map.of(
                     "authorizer.class.name",
-                    AuthorizerServerSettings.STANDARD,
+                    SecurityKeys.STANDARD_AUTHORIZER,
                     "super.users",
                     "admin")))
         .hasMessageContaining("as in User:admin");

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.Addresses;
+import io.dure.config.ConfigException;
 import io.dure.runtime.storage.FileDisk;
 import io.dure.wire.PeerHello;
 import java.nio.file.Path;
@@ -126,7 +128,7 @@ class MembershipTest {
 
   private static Membership membership(
       Map<String, String> settings, MetaProperties meta, String own) throws ConfigException {
-    return Membership.of(Config.of(settings), meta, Setting.readAddress(own));
+    return Membership.of(Config.of(settings), meta, Addresses.read(own));
   }
 
   private static MetaProperties fresh(int node) {

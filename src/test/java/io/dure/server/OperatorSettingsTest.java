@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
+import io.dure.config.NodeKeys;
 import io.dure.net.login.LoginSettings;
 import io.dure.net.login.Mechanism;
 import java.nio.file.Files;
@@ -53,9 +54,9 @@ class OperatorSettingsTest {
 
   @Test
   void brokerIdIsTheNodeIdUnlessAFlagOverridesIt() throws Exception {
-    assertThat(config("broker.id=7").get(Settings.NODE_ID)).isEqualTo(7);
+    assertThat(config("broker.id=7").get(NodeKeys.NODE_ID)).isEqualTo(7);
     assertThat(config("broker.id=7", "node.id=7").notices()).isEmpty();
-    assertThat(config("broker.id=7", "--node=2").get(Settings.NODE_ID)).isEqualTo(2);
+    assertThat(config("broker.id=7", "--node=2").get(NodeKeys.NODE_ID)).isEqualTo(2);
     assertThatThrownBy(() -> config("broker.id=seven")).hasMessageContaining("broker.id=seven");
   }
 
@@ -63,7 +64,7 @@ class OperatorSettingsTest {
   void singleBrokerThatIgnoredBrokerIdContinuesWithAWarning() throws Exception {
     existingData(1, "1");
     Config config = config("broker.id=7");
-    assertThat(config.isGiven(Settings.NODE_ID)).isFalse();
+    assertThat(config.isGiven(NodeKeys.NODE_ID)).isFalse();
     assertThat(config.notices()).anyMatch(line -> line.contains("broker.id: the node keeps"));
   }
 
@@ -93,8 +94,8 @@ class OperatorSettingsTest {
 
   @Test
   void logDirsWinsOverLogDirAndThatOverTheDefault() throws Exception {
-    assertThat(config("log.dir=/a", "log.dirs=").get(Settings.LOG_DIRS)).isEqualTo("/a");
-    assertThat(config("KAFKA_LOG_DIR=/a", "log.dirs=/b").get(Settings.LOG_DIRS)).isEqualTo("/b");
+    assertThat(config("log.dir=/a", "log.dirs=").get(NodeKeys.LOG_DIRS)).isEqualTo("/a");
+    assertThat(config("KAFKA_LOG_DIR=/a", "log.dirs=/b").get(NodeKeys.LOG_DIRS)).isEqualTo("/b");
     assertThat(config("log.dir=/a", "metadata.log.dir=/a/").notices()).isEmpty();
     assertThatThrownBy(() -> config("log.dir=/a,/b")).hasMessageContaining("one folder");
     assertThatThrownBy(() -> config("cordoned.log.dirs=*")).hasMessageContaining("decommission");
@@ -106,11 +107,11 @@ class OperatorSettingsTest {
     Path volume = directory.resolve("volume");
     for (String key : List.of("log.dir=", "log.dirs=")) {
       assertThatThrownBy(() -> config(key + volume)).hasMessageContaining("--data " + data());
-      assertThat(config(key + volume, "--data=" + volume).get(Settings.LOG_DIRS))
+      assertThat(config(key + volume, "--data=" + volume).get(NodeKeys.LOG_DIRS))
           .isEqualTo(volume.toString());
     }
     Files.move(data(), volume);
-    assertThat(config("log.dir=" + volume).get(Settings.LOG_DIRS)).isEqualTo(volume.toString());
+    assertThat(config("log.dir=" + volume).get(NodeKeys.LOG_DIRS)).isEqualTo(volume.toString());
   }
 
   // ---- addresses
@@ -125,7 +126,7 @@ class OperatorSettingsTest {
 
   @Test
   void portAloneKeepsTheDefaultInterface() throws Exception {
-    assertThat(config("port=9095").get(Settings.LISTENERS))
+    assertThat(config("port=9095").get(NodeKeys.LISTENERS))
         .isEqualTo(new Endpoint("127.0.0.1", 9095));
     assertThat(config("port=9095", "listeners=h:1").notices())
         .anyMatch(line -> line.contains("port: listeners takes precedence"));
@@ -134,10 +135,10 @@ class OperatorSettingsTest {
   @Test
   void listenersAreDerivedOnlyIfNoneIsGiven() throws Exception {
     String advertised = "KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://[2001:db8::1]:29092";
-    assertThat(config(advertised).get(Settings.LISTENERS))
+    assertThat(config(advertised).get(NodeKeys.LISTENERS))
         .isEqualTo(new Endpoint("0.0.0.0", 29092));
-    assertThat(config(advertised, "listeners=h:1").get(Settings.LISTENERS).port()).isEqualTo(1);
-    assertThat(config(advertised, "--default=listeners=PLAINTEXT://h:2").get(Settings.LISTENERS))
+    assertThat(config(advertised, "listeners=h:1").get(NodeKeys.LISTENERS).port()).isEqualTo(1);
+    assertThat(config(advertised, "--default=listeners=PLAINTEXT://h:2").get(NodeKeys.LISTENERS))
         .isEqualTo(new Endpoint("h", 2));
     assertThatThrownBy(() -> config("listeners=")).hasMessageContaining("at least one listener");
   }

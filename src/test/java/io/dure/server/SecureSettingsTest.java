@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
+import io.dure.config.Setting;
 import io.dure.pki.Authorities;
 import io.dure.pki.ClusterAuthority;
 import io.dure.pki.JoinToken;
@@ -47,7 +51,7 @@ class SecureSettingsTest {
   @Test
   void anOpenNodeKeepsItsSettings() throws Exception {
     assertThat(complete(Map.of())).isEqualTo(Map.of("log.dirs", data.toString()));
-    assertThat(config().get(SecureSettings.SECURE)).isFalse();
+    assertThat(config().get(SecurityKeys.SECURE)).isFalse();
     assertThat(config().listeners().getFirst().tls()).isEmpty();
   }
 
@@ -58,12 +62,12 @@ class SecureSettingsTest {
     Config later = config("--listen=10.0.0.1:9092");
 
     for (Config config : List.of(first, later)) {
-      assertThat(config.get(SecureSettings.SECURE)).isTrue();
-      assertThat(config.get(Settings.LISTENERS)).isEqualTo(new Endpoint("10.0.0.1", 9092));
+      assertThat(config.get(SecurityKeys.SECURE)).isTrue();
+      assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("10.0.0.1", 9092));
       ListenerConfig listener = config.listeners().getFirst();
       assertThat(listener.protocol()).isEqualTo("SASL_SSL");
       assertThat(listener.logins()).isPresent();
-      assertThat(AuthorizerServerSettings.authorizer(config)).isPresent();
+      assertThat(config.authorizer()).isPresent();
       assertThat(listener.tls().orElseThrow().ssl())
           .containsEntry("ssl.keystore.location", data + "/security/node.pem")
           .containsEntry("ssl.truststore.location", data + "/security/ca.pem");
@@ -72,7 +76,7 @@ class SecureSettingsTest {
 
   @Test
   void whileAClusterBecomesSecureWhoDoesNotLogInGoesOn() throws Exception {
-    Setting<Set<String>> superUsers = AuthorizerServerSettings.SUPER_USERS;
+    Setting<Set<String>> superUsers = SecurityKeys.SUPER_USERS;
     Config both = config("--secure", "-c", "ssl.allow.plaintext=true");
     Config secure = config("--secure", "-c", "super.users=User:eve");
 
@@ -93,9 +97,9 @@ class SecureSettingsTest {
             complete(Map.of("DURE_JOIN_TOKEN", token)));
     for (Map<String, String> settings : ways) {
       Config config = Config.of(settings);
-      assertThat(config.get(SecureSettings.SECURE)).isTrue();
+      assertThat(config.get(SecurityKeys.SECURE)).isTrue();
       assertThat(SecureSettings.token(config).orElseThrow().text()).isEqualTo(token);
-      assertThat(config.textOf(SecureSettings.JOIN_TOKEN)).isEmpty();
+      assertThat(config.textOf(SecurityKeys.JOIN_TOKEN)).isEmpty();
     }
     Config broken = config("--token", token.substring(3));
     assertThatThrownBy(() -> SecureSettings.token(broken))
@@ -112,7 +116,7 @@ class SecureSettingsTest {
     assertRefused("has a join token", "--token", token(), "-c", "secure=false");
     makeSecure();
     assertRefused("secure by its data folder", "-c", "secure=false");
-    assertThat(config("--join", "10.0.0.1:9092").get(SecureSettings.SECURE)).isTrue();
+    assertThat(config("--join", "10.0.0.1:9092").get(SecurityKeys.SECURE)).isTrue();
   }
 
   @Test

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.TlsKeys;
 import io.dure.net.login.LoginSettings;
 import io.dure.net.login.Mechanism;
 import io.dure.net.tls.TlsSettings;
@@ -42,9 +45,9 @@ class SecuritySettingsTest {
   void aFileWithOneListenerGivesAPortWithTls() throws ConfigException {
     Config config = file("secured");
 
-    assertThat(config.get(Settings.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
-    assertThat(config.textOf(Settings.LISTENERS)).isEqualTo("SSL://:9092");
-    assertThat(config.textOf(TlsServerSettings.KEYSTORE_PASSWORD)).isEmpty();
+    assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
+    assertThat(config.textOf(NodeKeys.LISTENERS)).isEqualTo("SSL://:9092");
+    assertThat(config.textOf(TlsKeys.KEYSTORE_PASSWORD)).isEmpty();
     assertThat(config.listeners()).hasSize(1);
     assertThat(config.listeners().getFirst().tls())
         .contains(
@@ -163,7 +166,7 @@ class SecuritySettingsTest {
             "listener.security.protocol.map", "OUTSIDE:PLAINTEXT,OTHER:SSL");
 
     assertThat(config.notices()).isEmpty();
-    assertThat(config.get(Settings.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
+    assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 9092));
   }
 
   // ---- names
@@ -194,7 +197,7 @@ class SecuritySettingsTest {
   void theAddressToldMayBeGivenWithoutAName() throws ConfigException {
     Config config = config("listeners", "SSL://:1,SASL_SSL://:2", "advertised.listeners", "h:3");
 
-    assertThat(config.get(Settings.ADVERTISED_LISTENERS)).isEqualTo(new Endpoint("h", 3));
+    assertThat(config.get(NodeKeys.ADVERTISED_LISTENERS)).isEqualTo(new Endpoint("h", 3));
     assertThat(config.listeners())
         .extracting(ListenerConfig::advertised)
         .containsExactly(Optional.of(new Endpoint("h", 3)), Optional.empty());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
 import io.dure.net.login.Mechanism;
 import io.dure.server.VoterConfig.Voter;
 import io.dure.wire.PeerHello;

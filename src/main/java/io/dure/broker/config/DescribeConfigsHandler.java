@@ -10,13 +10,12 @@ import io.dure.broker.request.MetadataLag;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TopicNames;
-import io.dure.metadata.BrokerKeys;
-import io.dure.metadata.ClientMetricsKeys;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ConfigKey;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
-import io.dure.metadata.GroupKeys;
 import io.dure.metadata.NodeRoles;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
@@ -132,10 +131,10 @@ public final class DescribeConfigsHandler
               resource,
               request,
               ConfigResource.Kind.CLIENT_METRICS,
-              ClientMetricsKeys.all(),
+              Settings.of(Scope.CLIENT_METRICS),
               OF_CLIENT_METRICS);
       case ConfigTypes.GROUP ->
-          ofNamed(resource, request, ConfigResource.Kind.GROUP, GroupKeys.all(), OF_GROUP);
+          ofNamed(resource, request, ConfigResource.Kind.GROUP, Settings.of(Scope.GROUP), OF_GROUP);
       default ->
           refused(
               resource,
@@ -166,21 +165,15 @@ public final class DescribeConfigsHandler
     }
     var inForce = TopicSettings.inForce(topic.get(), cluster.image(), cluster.self(), started);
     DescribeConfigsResult result = found(resource);
-    for (ConfigKey key : inForce.shown()) {
-      if (isWanted(resource, key.name())) {
+    for (Setting<?> key : inForce.shown()) {
+      if (isWanted(resource, key.key())) {
         List<DescribeConfigsSynonym> layers = new ArrayList<>();
-        for (TopicSettings.Layer layer : inForce.layers(key.name())) {
-          layers.add(synonym(layer.key(), key.plain(layer.value()), layer.source().code()));
+        for (TopicSettings.Layer layer : inForce.layers(key)) {
+          layers.add(synonym(layer.key(), key.normalize(layer.value()), layer.source().code()));
         }
         DescribeConfigsResourceResult described =
-            described(
-                key.name(),
-                layers,
-                TopicConfigs.type(key.kind()),
-                key.documentation(),
-                false,
-                request);
-        if (request.includeSynonyms() && BrokerKeys.defaultOf(key.name()).isEmpty()) {
+            described(key.key(), layers, key.type().code().id(), key.text(), false, request);
+        if (request.includeSynonyms() && key.synonym().isEmpty()) {
           described.setSynonyms(withoutDefault(layers));
         }
         result.configs().add(described);
@@ -214,17 +207,19 @@ public final class DescribeConfigsHandler
     }
     DescribeConfigsResult result = found(resource);
     var keys = new TreeMap<String, Byte>();
-    BrokerKeys.all().forEach(key -> keys.put(key.name(), TopicConfigs.type(key.kind())));
+    Settings.of(Scope.BROKER).forEach(key -> keys.put(key.key(), key.type().code().id()));
     ofNode.values().forEach(config -> keys.putIfAbsent(config.name(), config.type()));
     keys.forEach((key, type) -> {
       // A client that requests documentation also gets the settings that are not set.
       boolean told =
           request.includeDocumentation()
-              || !BrokerKeys.isToldOnlyWhenSet(key)
+              || Settings.find(Scope.BROKER, key)
+                  .filter(each -> each.is(Setting.Trait.DESCRIBED_IF_SET))
+                  .isEmpty()
               || !setOnBroker(key, configs).isEmpty();
       if (told && isWanted(resource, key)) {
         List<DescribeConfigsSynonym> layers = brokerLayers(key, configs);
-        boolean readOnly = BrokerKeys.find(key).isEmpty();
+        boolean readOnly = Settings.find(Scope.BROKER, key).isEmpty();
         result.configs().add(described(key, layers, type, documentation(key), readOnly, request));
       }
     });
@@ -235,8 +230,8 @@ public final class DescribeConfigsHandler
     List<DescribeConfigsSynonym> layers = setOnBroker(key, configs);
     BrokerConfig config = ofNode.get(key);
     String otherwise =
-        BrokerKeys.find(key)
-            .map(ConfigKey::defaultValue)
+        Settings.find(Scope.BROKER, key)
+            .map(Setting::defaultValue)
             .orElseGet(() -> config != null && config.isDefault() ? config.value() : "");
     if (!otherwise.isEmpty() || layers.isEmpty()) {
       layers.add(synonym(key, otherwise, TopicSettings.Source.DEFAULT.code()));
@@ -274,7 +269,7 @@ public final class DescribeConfigsHandler
     BrokerConfig config = ofNode.get(key);
     return config != null
         ? config.documentation()
-        : BrokerKeys.find(key).map(ConfigKey::documentation).orElse("");
+        : Settings.find(Scope.BROKER, key).map(Setting::text).orElse("");
   }
 
   /** Describes the cluster-wide broker settings; only those that are set. */
@@ -283,18 +278,18 @@ public final class DescribeConfigsHandler
       DescribeConfigsRequestData request,
       Map<String, String> set) {
     DescribeConfigsResult result = found(resource);
-    for (ConfigKey key : BrokerKeys.all()) {
-      String value = set.get(key.name());
-      if (value != null && isWanted(resource, key.name())) {
+    for (Setting<?> key : Settings.of(Scope.BROKER)) {
+      String value = set.get(key.key());
+      if (value != null && isWanted(resource, key.key())) {
         byte source = TopicSettings.Source.ALL_BROKERS.code();
         result
             .configs()
             .add(
                 described(
-                    key.name(),
-                    List.of(synonym(key.name(), value, source)),
-                    TopicConfigs.type(key.kind()),
-                    key.documentation(),
+                    key.key(),
+                    List.of(synonym(key.key(), value, source)),
+                    key.type().code().id(),
+                    key.text(),
                     false,
                     request));
       }
@@ -341,7 +336,7 @@ public final class DescribeConfigsHandler
       DescribeConfigsResource resource,
       DescribeConfigsRequestData request,
       ConfigResource.Kind kind,
-      Collection<ConfigKey> keys,
+      Collection<Setting<?>> keys,
       byte source) {
     if (resource.resourceName().isEmpty()) {
       return refused(
@@ -354,25 +349,19 @@ public final class DescribeConfigsHandler
     Map<String, String> own =
         cluster.image().configs().of(new ConfigResource(kind, resource.resourceName()));
     DescribeConfigsResult result = found(resource);
-    for (ConfigKey key : keys) {
-      if (isWanted(resource, key.name())) {
+    for (Setting<?> key : keys) {
+      if (isWanted(resource, key.key())) {
         List<DescribeConfigsSynonym> layers = new ArrayList<>();
-        String value = own.get(key.name());
+        String value = own.get(key.key());
         if (value != null) {
-          layers.add(synonym(key.name(), key.plain(value), source));
+          layers.add(synonym(key.key(), key.normalize(value), source));
         }
-        String ofAll = kind == ConfigResource.Kind.GROUP ? "group." + key.name() : key.name();
+        String ofAll = key.synonym().map(Setting::key).orElse(key.key());
         layers.addAll(setOnBroker(ofAll, cluster.image().configs()));
         layers.add(synonym(ofAll, key.defaultValue(), TopicSettings.Source.DEFAULT.code()));
         DescribeConfigsResourceResult described =
-            described(
-                key.name(),
-                layers,
-                TopicConfigs.type(key.kind()),
-                key.documentation(),
-                false,
-                request);
-        if (request.includeSynonyms() && kind == ConfigResource.Kind.CLIENT_METRICS) {
+            described(key.key(), layers, key.type().code().id(), key.text(), false, request);
+        if (request.includeSynonyms() && key.synonym().isEmpty()) {
           described.setSynonyms(withoutDefault(layers));
         }
         result.configs().add(described);

@@ -1,7 +1,7 @@
 package io.dure.broker.produce;
 
+import io.dure.config.TopicKeys;
 import io.dure.log.format.Recompression;
-import io.dure.metadata.ConfigKey;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
 import java.util.Optional;
@@ -32,24 +32,26 @@ record ProduceSettings(
   static final long NO_LIMIT_MS = Long.MAX_VALUE;
 
   static ProduceSettings of(TopicSettings topic) {
-    int codec = CODECS.indexOf(topic.text(TopicSettings.COMPRESSION_TYPE));
+    int codec = CODECS.indexOf(topic.get(TopicKeys.COMPRESSION_TYPE));
     return new ProduceSettings(
-        topic.intValue(TopicSettings.MAX_MESSAGE_BYTES),
-        topic.text(TopicSettings.TIMESTAMP_TYPE).equals("LogAppendTime"),
-        topic.longValue(TopicSettings.TIMESTAMP_BEFORE_MAX_MS),
-        topic.longValue(TopicSettings.TIMESTAMP_AFTER_MAX_MS),
-        ConfigKey.items(topic.text(TopicSettings.CLEANUP_POLICY)).contains("compact"),
+        topic.get(TopicKeys.MAX_MESSAGE_BYTES),
+        topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime"),
+        topic.get(TopicKeys.TIMESTAMP_BEFORE_MAX_MS),
+        topic.get(TopicKeys.TIMESTAMP_AFTER_MAX_MS),
+        topic.get(TopicKeys.CLEANUP_POLICY).contains("compact"),
         codec < 0
             ? Optional.empty()
             : Optional.of(new Recompression.Target(codec, level(topic, codec))),
-        topic.intValue(TopicSettings.MAX_DECOMPRESSED_BYTES));
+        topic.get(TopicKeys.MAX_DECOMPRESSED_BYTES));
   }
 
   private static int level(TopicSettings topic, int codec) {
-    String name = CODECS.get(codec);
-    return codec == 0 || name.equals("snappy")
-        ? 0
-        : topic.intValue("compression." + name + ".level");
+    return switch (CODECS.get(codec)) {
+      case "gzip" -> topic.get(TopicKeys.COMPRESSION_GZIP_LEVEL);
+      case "lz4" -> topic.get(TopicKeys.COMPRESSION_LZ4_LEVEL);
+      case "zstd" -> topic.get(TopicKeys.COMPRESSION_ZSTD_LEVEL);
+      default -> 0;
+    };
   }
 
   /** The limits for a batch that arrives at {@code nowMs} (since 1970). */
@@ -64,7 +66,7 @@ record ProduceSettings(
 
   /** True if compressed batches have to be decompressed to check the size of their records. */
   boolean sizes() {
-    return maxDecompressedBytes < TopicSettings.NO_DECOMPRESSION_LIMIT;
+    return maxDecompressedBytes < TopicKeys.NO_DECOMPRESSION_LIMIT;
   }
 
   /** True if the timestamp of every record has to be checked, not only the largest one. */

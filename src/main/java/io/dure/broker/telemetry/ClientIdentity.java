@@ -27,7 +27,7 @@ public record ClientIdentity(
   }
 
   /**
-   * @param selector one of {@link io.dure.metadata.ClientMetricsKeys#MATCHED}
+   * @param selector one of {@link io.dure.config.ClientMetricsKeys#MATCHED}
    */
   String is(String selector) {
     return switch (selector) {

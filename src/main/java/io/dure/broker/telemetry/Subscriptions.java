@@ -1,8 +1,7 @@
 package io.dure.broker.telemetry;
 
 import io.dure.base.LinearPattern;
-import io.dure.metadata.ClientMetricsKeys;
-import io.dure.metadata.ConfigKey;
+import io.dure.config.ClientMetricsKeys;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.ConfigsImage;
 import java.nio.charset.StandardCharsets;
@@ -43,18 +42,13 @@ final class Subscriptions {
     for (String name : configs.names(ConfigResource.Kind.CLIENT_METRICS)) {
       Map<String, String> own =
           configs.of(new ConfigResource(ConfigResource.Kind.CLIENT_METRICS, name));
-      List<String> metrics = ConfigKey.items(own.getOrDefault(ClientMetricsKeys.METRICS, ""));
       // An older version may have accepted a subscription that is invalid now; ignore it.
-      if (ClientMetricsKeys.refusal(own).isEmpty()) {
+      if (ClientMetricsKeys.rejection(own).isEmpty()) {
         all.add(
             new Subscription(
-                metrics,
-                Integer.parseInt(
-                    own.getOrDefault(
-                            ClientMetricsKeys.INTERVAL_MS,
-                            Integer.toString(ClientMetricsKeys.DEFAULT_INTERVAL_MS))
-                        .strip()),
-                ClientMetricsKeys.matches(own.getOrDefault(ClientMetricsKeys.MATCH, ""))));
+                ClientMetricsKeys.METRICS.get(own),
+                ClientMetricsKeys.INTERVAL_MS.get(own),
+                ClientMetricsKeys.matches(ClientMetricsKeys.MATCH.get(own))));
       }
     }
     return new Subscriptions(all);
@@ -66,7 +60,7 @@ final class Subscriptions {
    */
   Wanted of(ClientIdentity clientIdentity) {
     var metrics = new TreeSet<String>();
-    int intervalMs = ClientMetricsKeys.DEFAULT_INTERVAL_MS;
+    int intervalMs = ClientMetricsKeys.INTERVAL_MS.parsedDefault();
     for (Subscription each : all) {
       if (each.isFor(clientIdentity)) {
         metrics.addAll(each.metrics());

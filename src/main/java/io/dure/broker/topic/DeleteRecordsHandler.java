@@ -6,8 +6,8 @@ import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
+import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ConfigKey;
 import io.dure.metadata.TopicImage;
 import io.dure.metadata.TopicSettings;
 import io.dure.runtime.partition.api.Partitions;
@@ -99,9 +99,8 @@ public final class DeleteRecordsHandler
       return Optional.of(WireError.INVALID_TOPIC_EXCEPTION);
     }
     List<String> policy =
-        ConfigKey.items(
-            TopicSettings.inForce(topic.get(), image, cluster.self(), started)
-                .text(TopicSettings.CLEANUP_POLICY));
+        TopicSettings.inForce(topic.get(), image, cluster.self(), started)
+            .get(TopicKeys.CLEANUP_POLICY);
     return policy.contains("compact") && !policy.contains("delete")
         ? Optional.of(WireError.POLICY_VIOLATION)
         : Optional.empty();

@@ -2,11 +2,11 @@ package io.dure.runtime.host;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.metadata.BrokerKeys;
+import io.dure.config.BalanceKeys;
+import io.dure.config.Setting;
+import io.dure.config.TopicKeys;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ConfigKey;
 import io.dure.metadata.ConfigsImage;
-import io.dure.metadata.TopicSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -52,24 +52,24 @@ public final class ReplicationThrottle {
       ClusterImage image, NodeId self, PartitionId partition, NodeId to) {
     ConfigsImage configs = image.configs();
     List<Limit> limits = new ArrayList<>(3);
-    add(limits, BrokerKeys.COPY_RATE, to, rate(configs, self, BrokerKeys.COPY_RATE));
+    add(limits, BalanceKeys.COPY_RATE.key(), to, rate(configs, self, BalanceKeys.COPY_RATE));
     image
         .topic(partition.topic())
         .map(topic -> topic.configs())
         .ifPresent(topic -> {
-          if (names(topic, TopicSettings.LEADER_THROTTLED, partition.index(), self)) {
+          if (names(TopicKeys.LEADER_THROTTLED.get(topic), partition.index(), self)) {
             add(
                 limits,
-                BrokerKeys.LEADER_THROTTLE,
+                BalanceKeys.LEADER_THROTTLE.key(),
                 self,
-                rate(configs, self, BrokerKeys.LEADER_THROTTLE));
+                rate(configs, self, BalanceKeys.LEADER_THROTTLE));
           }
-          if (names(topic, TopicSettings.FOLLOWER_THROTTLED, partition.index(), to)) {
+          if (names(TopicKeys.FOLLOWER_THROTTLED.get(topic), partition.index(), to)) {
             add(
                 limits,
-                BrokerKeys.FOLLOWER_THROTTLE,
+                BalanceKeys.FOLLOWER_THROTTLE.key(),
                 to,
-                rate(configs, to, BrokerKeys.FOLLOWER_THROTTLE));
+                rate(configs, to, BalanceKeys.FOLLOWER_THROTTLE));
           }
         });
     return limits;
@@ -81,14 +81,12 @@ public final class ReplicationThrottle {
     }
   }
 
-  private static long rate(ConfigsImage configs, NodeId node, String key) {
-    String byDefault = BrokerKeys.find(key).orElseThrow().defaultValue();
-    return configs.inForce(node, key, Long.parseLong(byDefault));
+  private static long rate(ConfigsImage configs, NodeId node, Setting<Long> setting) {
+    return configs.inForce(node, setting, setting.parsedDefault());
   }
 
   /** Whether a list of PARTITION:BROKER has this replica, or is {@code *}. */
-  private static boolean names(Map<String, String> topic, String key, int index, NodeId node) {
-    List<String> items = ConfigKey.items(topic.getOrDefault(key, ""));
+  private static boolean names(List<String> items, int index, NodeId node) {
     return items.contains("*") || items.contains(index + ":" + node.value());
   }
 

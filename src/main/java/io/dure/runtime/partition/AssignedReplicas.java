@@ -4,8 +4,9 @@ import io.dure.base.DiskException;
 import io.dure.base.Identity;
 import io.dure.base.Incarnation;
 import io.dure.base.PartitionId;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.Setting;
 import io.dure.log.settings.LogSettings;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterDelta;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
@@ -207,7 +208,9 @@ final class AssignedReplicas {
         LogSettingsFactory.topic(
             inForce,
             topic.internal(),
-            inForce(BrokerKeys.PRODUCER_EXPIRY_MS, node.producerExpiryMs())));
+            inForce(
+                CoordinatorKeys.PRODUCER_ID_EXPIRATION_MS,
+                Math.toIntExact(node.producerExpiryMs()))));
   }
 
   /**
@@ -215,7 +218,7 @@ final class AssignedReplicas {
    *
    * @param started the value that the process was started with
    */
-  long inForce(String key, long started) {
+  <T> T inForce(Setting<T> key, T started) {
     return image.configs().inForce(context.settings().self(), key, started);
   }
 

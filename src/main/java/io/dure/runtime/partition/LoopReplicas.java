@@ -4,8 +4,8 @@ import io.dure.base.DiskException;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
+import io.dure.config.StorageKeys;
 import io.dure.log.format.TxnMarker;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.replication.ReplicaSettings;
 import io.dure.runtime.host.LoopContext;
@@ -115,7 +115,8 @@ public final class LoopReplicas {
   }
 
   long compactionCheckMs() {
-    return assigned.inForce(BrokerKeys.CLEANER_BACKOFF_MS, context.settings().compactionCheckMs());
+    return assigned.inForce(
+        StorageKeys.COMPACTION_CHECK_MS, context.settings().compactionCheckMs());
   }
 
   // ---- the replicas ----

@@ -1,10 +1,10 @@
 package io.dure.runtime.settings;
 
+import io.dure.config.TopicKeys;
 import io.dure.log.settings.CompactionSettings;
 import io.dure.log.settings.LogSettings;
 import io.dure.log.settings.Retention;
 import io.dure.metadata.ClusterImage;
-import io.dure.metadata.ConfigKey;
 import io.dure.metadata.Feature;
 import io.dure.metadata.TopicSettings;
 import java.util.List;
@@ -22,29 +22,28 @@ public final class LogSettingsFactory {
    * @param internal whether the topic is one of the cluster's own
    */
   public static LogSettings topic(TopicSettings topic, boolean internal, long producerExpiryMs) {
-    List<String> policies = ConfigKey.items(topic.text(TopicSettings.CLEANUP_POLICY));
+    List<String> policies = topic.get(TopicKeys.CLEANUP_POLICY);
     return LogSettings.DEFAULT
         .withProducerExpiryMs(producerExpiryMs)
         .withSegmentBytes(topic.segmentBytes())
-        .withSegmentMs(topic.longValue(TopicSettings.SEGMENT_MS))
-        .withSegmentJitterMs(topic.longValue(TopicSettings.SEGMENT_JITTER_MS))
-        .withIndexIntervalBytes(topic.intValue(TopicSettings.INDEX_INTERVAL_BYTES))
-        .withIndexBytes(topic.intValue(TopicSettings.SEGMENT_INDEX_BYTES))
-        .withPreallocate(topic.flag(TopicSettings.PREALLOCATE))
+        .withSegmentMs(topic.get(TopicKeys.SEGMENT_MS))
+        .withSegmentJitterMs(topic.get(TopicKeys.SEGMENT_JITTER_MS))
+        .withIndexIntervalBytes(topic.get(TopicKeys.INDEX_INTERVAL_BYTES))
+        .withIndexBytes(topic.get(TopicKeys.SEGMENT_INDEX_BYTES))
+        .withPreallocate(topic.get(TopicKeys.PREALLOCATE))
         .withAcknowledgesUnflushed(topic.acknowledgesUnflushed(internal))
-        .withAppendTime(topic.text(TopicSettings.TIMESTAMP_TYPE).equals("LogAppendTime"))
+        .withAppendTime(topic.get(TopicKeys.TIMESTAMP_TYPE).equals("LogAppendTime"))
         .withRetention(
             policies.contains("delete")
                 ? new Retention(
-                    topic.longValue(TopicSettings.RETENTION_MS),
-                    topic.longValue(TopicSettings.RETENTION_BYTES))
+                    topic.get(TopicKeys.RETENTION_MS), topic.get(TopicKeys.RETENTION_BYTES))
                 : Retention.FOREVER)
         .withCleaning(
             new CompactionSettings(
                 policies.contains("compact"),
-                topic.fraction(TopicSettings.MIN_CLEANABLE_DIRTY_RATIO),
-                topic.longValue(TopicSettings.MIN_COMPACTION_LAG_MS),
-                topic.longValue(TopicSettings.MAX_COMPACTION_LAG_MS),
-                topic.longValue(TopicSettings.DELETE_RETENTION_MS)));
+                topic.get(TopicKeys.MIN_CLEANABLE_DIRTY_RATIO),
+                topic.get(TopicKeys.MIN_COMPACTION_LAG_MS),
+                topic.get(TopicKeys.MAX_COMPACTION_LAG_MS),
+                topic.get(TopicKeys.DELETE_RETENTION_MS)));
   }
 }

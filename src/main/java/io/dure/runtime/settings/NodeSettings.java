@@ -3,6 +3,7 @@ package io.dure.runtime.settings;
 import io.dure.base.Check;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
+import io.dure.config.StorageKeys;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.function.Consumer;
  * @param endpoint address for clients and peers
  * @param voters of the metadata quorum; a node that is not among them joins as a learner
  * @param started defaults of topics' settings that this node was started with, by the broker's key
- *     ({@link io.dure.metadata.BrokerKeys})
+ *     ({@link io.dure.config.Settings#TOPIC_DEFAULTS})
  * @param waitingBytes per loop: bound of the bytes that this node appended as leader and that are
  *     not committed yet
  * @param snapshotRecords a metadata snapshot is written after so many committed records
@@ -75,10 +76,11 @@ public record NodeSettings(
   public static final long LOAD_ROUND_MS = 10_000;
 
   /** A week. */
-  public static final long SCRUB_EVERY_MS = 604_800_000;
+  public static final long SCRUB_EVERY_MS = StorageKeys.SCRUB_INTERVAL_MS.parsedDefault();
 
   /** Long enough for brokers that are restarted together, for example after a power failure. */
-  public static final long UNCLEAN_RESTART_WAIT_MS = 30_000;
+  public static final long UNCLEAN_RESTART_WAIT_MS =
+      StorageKeys.UNCLEAN_RESTART_WAIT_MS.parsedDefault();
 
   /** This takes some milliseconds. */
   public static final int OPENED_AT_ONCE = 50;

@@ -3,10 +3,10 @@ package io.dure.server.secure;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
 import io.dure.pki.Authorities;
 import io.dure.pki.FingerprintTrust;
 import io.dure.pki.JoinToken;
-import io.dure.server.ConfigException;
 import io.dure.wire.JoinRequest;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -4,13 +4,13 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.Clock;
 import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
 import io.dure.pki.AdminFiles;
 import io.dure.pki.Authorities;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
 import io.dure.pki.PrivateFiles;
 import io.dure.pki.SecurityFolder;
-import io.dure.server.ConfigException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

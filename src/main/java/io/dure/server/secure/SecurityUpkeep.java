@@ -1,6 +1,6 @@
 package io.dure.server.secure;
 
-import io.dure.server.ConfigException;
+import io.dure.config.ConfigException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Supplier;

@@ -2,7 +2,9 @@ package io.dure.runtime.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.metadata.ConfigKey;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
 import io.dure.metadata.TopicSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -130,7 +132,8 @@ class EveryTopicSettingTest {
   }
 
   static Stream<String> settings() {
-    return Stream.concat(TopicSettings.all().stream().map(ConfigKey::name), FATES.keySet().stream())
+    return Stream.concat(
+            Settings.of(Scope.TOPIC).stream().map(Setting::key), FATES.keySet().stream())
         .distinct();
   }
 
@@ -145,7 +148,7 @@ class EveryTopicSettingTest {
                 Stream.concat(WITHOUT_CONSTANT.stream(), Stream.of(OURS)))
             .collect(Collectors.toSet());
 
-    assertThat(TopicSettings.all().stream().map(ConfigKey::name))
+    assertThat(Settings.of(Scope.TOPIC).stream().map(Setting::key))
         .containsExactlyInAnyOrderElementsOf(expected);
   }
 
@@ -160,7 +163,7 @@ class EveryTopicSettingTest {
   @ParameterizedTest
   @MethodSource("settings")
   void isHonouredOrRefusedOrMoot(String name) {
-    ConfigKey setting = TopicSettings.find(name).orElseThrow();
+    Setting<?> setting = Settings.find(Scope.TOPIC, name).orElseThrow();
     assertThat(FATES).as("somebody has decided what becomes of " + name).containsKey(name);
     switch (FATES.get(name)) {
       case Fate.Log(String value, String shownBy) -> {
@@ -174,7 +177,7 @@ class EveryTopicSettingTest {
           assertThat(sourceOf(test)).contains("void " + method + "(");
       case Fate.Refused(String value) ->
           assertThat(TopicSettings.refusal(Map.of(name, Optional.of(value)), 3)).isPresent();
-      case Fate.Moot() -> assertThat(setting.documentation()).startsWith("Without effect: ");
+      case Fate.Moot() -> assertThat(setting.text()).startsWith("Without effect: ");
     }
   }
 

@@ -3,7 +3,7 @@ package io.dure.sim.node;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.metadata.TopicSettings;
+import io.dure.config.TopicKeys;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimRng;
 import io.dure.sim.SimScheduler;
@@ -69,7 +69,7 @@ final class MemoryLosses {
     }
     topics.add(topic);
     var all = new HashMap<>(configs);
-    all.put(TopicSettings.DURABILITY, Optional.of(TopicSettings.REPLICATED));
+    all.put(TopicKeys.DURABILITY.key(), Optional.of(TopicKeys.REPLICATED));
     return all;
   }
 

@@ -3,8 +3,8 @@ package io.dure.sim.node;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.config.BalanceKeys;
 import io.dure.controller.Command;
-import io.dure.metadata.BrokerKeys;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;
@@ -229,8 +229,8 @@ final class Topics {
           var set = Command.Change.SET;
           var changes =
               List.of(
-                  new Command.ConfigChange(BrokerKeys.DRAINED, set, drained),
-                  new Command.ConfigChange(BrokerKeys.DECOMMISSIONED, set, decommissioned));
+                  new Command.ConfigChange(BalanceKeys.DRAINED.key(), set, drained),
+                  new Command.ConfigChange(BalanceKeys.DECOMMISSIONED.key(), set, decommissioned));
           var target = new Command.ConfigTarget.Of(ConfigResource.ALL_BROKERS);
           var alteration = new Command.Alteration(target, false, changes);
           sim.node()

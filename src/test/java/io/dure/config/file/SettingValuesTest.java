@@ -1,8 +1,9 @@
-package io.dure.config;
+package io.dure.config.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.config.ConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ class SettingValuesTest {
 
   @TempDir Path directory;
 
-  private static Map<String, String> resolve(String... pairs) throws SettingsException {
+  private static Map<String, String> resolve(String... pairs) throws ConfigException {
     var written = new HashMap<String, String>();
     written.put("config.providers", "env, vault,dir");
     written.put("config.providers.env.class", PACKAGE + "EnvVarConfigProvider ");

@@ -1,5 +1,6 @@
-package io.dure.config;
+package io.dure.config.file;
 
+import io.dure.config.ConfigException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class SettingValues {
    * @param variables the environment, for the provider that reads it
    */
   public static Map<String, String> resolve(
-      Map<String, String> written, Map<String, String> variables) throws SettingsException {
+      Map<String, String> written, Map<String, String> variables) throws ConfigException {
     var values = new HashMap<>(ConfigProviders.substitute(written, variables));
     values.replaceAll((key, value) -> foldCase(key, value.trim()));
     return values;

@@ -1,8 +1,9 @@
-package io.dure.config;
+package io.dure.config.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.config.ConfigException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ class ClientSettingsTest {
 
   private void assertRejected(String text, String message) {
     assertThatThrownBy(() -> read(text.getBytes(StandardCharsets.UTF_8)))
-        .isInstanceOf(SettingsException.class)
+        .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message)
         .hasMessageNotContaining("hid");
   }

@@ -1,8 +1,9 @@
-package io.dure.config;
+package io.dure.config.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.config.ConfigException;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -32,12 +33,12 @@ class SettingsFileTest {
 
     assertThat(read("# 파티션\nnum.partitions=4\n", korean)).isEqualTo(Map.of("num.partitions", "4"));
     assertThatThrownBy(() -> read("num.partitions=4\nlog.dirs=/데이터\n", korean))
-        .isInstanceOf(SettingsException.class)
+        .isInstanceOf(ConfigException.class)
         .hasMessageContaining("line 2 is not in UTF-8");
   }
 
   private Map<String, String> read(String text, Charset charset)
-      throws IOException, SettingsException {
+      throws IOException, ConfigException {
     Path file = Files.write(folder.resolve("node.properties"), text.getBytes(charset));
     return SettingsFile.read(file.toString());
   }

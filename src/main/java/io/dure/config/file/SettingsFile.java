@@ -1,5 +1,6 @@
-package io.dure.config;
+package io.dure.config.file;
 
+import io.dure.config.ConfigException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -24,24 +25,24 @@ public final class SettingsFile {
   private SettingsFile() {}
 
   /** Returns the settings as they are written; see {@link SettingValues}. */
-  public static Map<String, String> read(String name) throws SettingsException {
+  public static Map<String, String> read(String name) throws ConfigException {
     var properties = new Properties();
     try {
       byte[] bytes = Files.readAllBytes(Path.of(name));
       properties.load(new StringReader(text(bytes)));
     } catch (NoSuchFileException e) {
-      throw new SettingsException("there is no such file");
+      throw new ConfigException("there is no such file");
     } catch (AccessDeniedException e) {
-      throw new SettingsException("this user may not read it");
+      throw new ConfigException("this user may not read it");
     } catch (IOException | IllegalArgumentException e) {
-      throw new SettingsException(String.valueOf(e.getMessage()));
+      throw new ConfigException(String.valueOf(e.getMessage()));
     }
     var settings = new HashMap<String, String>();
     properties.forEach((key, value) -> settings.put(key.toString(), value.toString()));
     return settings;
   }
 
-  private static String text(byte[] bytes) throws SettingsException {
+  private static String text(byte[] bytes) throws ConfigException {
     Charset charset = charset(bytes);
     try {
       String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -66,14 +67,14 @@ public final class SettingsFile {
    * Removes comments, which may be in any encoding. Refuses settings that are not ASCII here: with
    * a wrong encoding, a data folder would get another name.
    */
-  private static String withoutComments(String text) throws SettingsException {
+  private static String withoutComments(String text) throws ConfigException {
     var settings = new StringBuilder();
     int number = 0;
     for (String line : text.lines().toList()) {
       number++;
       boolean comment = line.stripLeading().startsWith("#") || line.stripLeading().startsWith("!");
       if (!comment && line.chars().anyMatch(letter -> letter > 0x7f)) {
-        throw new SettingsException(
+        throw new ConfigException(
             "line %d is not in UTF-8; save the file as UTF-8".formatted(number));
       }
       settings.append(comment ? "" : line).append('\n');

@@ -1,5 +1,6 @@
-package io.dure.config;
+package io.dure.config.file;
 
+import io.dure.config.ConfigException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.KafkaException;
@@ -31,7 +32,7 @@ public final class ClientSettings {
 
   /** Returns the settings of the file, with config providers applied. */
   public static Map<String, String> read(String file, Map<String, String> variables)
-      throws SettingsException {
+      throws ConfigException {
     Map<String, String> settings = SettingValues.resolve(SettingsFile.read(file), variables);
     String protocol = settings.getOrDefault(PROTOCOL, "PLAINTEXT");
     requireOneOf(PROTOCOL, protocol, PROTOCOLS);
@@ -42,39 +43,39 @@ public final class ClientSettings {
   }
 
   private static void requireOneOf(String key, String value, List<String> allowed)
-      throws SettingsException {
+      throws ConfigException {
     if (!allowed.contains(value)) {
-      throw new SettingsException(
+      throw new ConfigException(
           "%s=%s is invalid; use exactly one of %s"
               .formatted(key, value, String.join(", ", allowed)));
     }
   }
 
   private static void checkLogin(String protocol, Map<String, String> settings)
-      throws SettingsException {
+      throws ConfigException {
     String jaas = settings.getOrDefault(JAAS, "");
     if (!jaas.isEmpty()) {
       checkJaas(jaas);
     } else if (settings.containsKey(JAAS) || System.getProperty(JAAS_FILE) == null) {
-      throw new SettingsException(
+      throw new ConfigException(
           "%s=%s requires %s, such as: %s".formatted(PROTOCOL, protocol, JAAS, JAAS_FORM));
     }
     if (settings.containsKey(MECHANISM)) {
       requireOneOf(MECHANISM, settings.get(MECHANISM), MECHANISMS);
     } else if (!jaas.isEmpty() && !jaas.contains("Krb5")) {
-      throw new SettingsException(
+      throw new ConfigException(
           "%s is missing, and its default is Kerberos; set it to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER"
               .formatted(MECHANISM));
     }
   }
 
   /** The parser's own message is not shown: it can quote a part of the password. */
-  private static void checkJaas(String jaas) throws SettingsException {
+  private static void checkJaas(String jaas) throws ConfigException {
     String outsideQuotes = jaas.replaceAll("\"(?:[^\"\\\\]|\\\\.)*+\"", "");
     for (int i = 0; i < outsideQuotes.length(); i++) {
       char each = outsideQuotes.charAt(i);
       if (each > 0x7f && !Character.isLetterOrDigit(each)) {
-        throw new SettingsException(
+        throw new ConfigException(
             "%s contains the character U+%04X outside a quoted value; use plain spaces and quotation marks"
                 .formatted(JAAS, (int) each));
       }
@@ -82,7 +83,7 @@ public final class ClientSettings {
     try {
       JaasContext.loadClientContext(Map.of(JAAS, new Password(jaas)));
     } catch (KafkaException | IllegalArgumentException e) {
-      throw new SettingsException(
+      throw new ConfigException(
           "%s cannot be parsed; it takes one login module with quoted values and a final semicolon, such as: %s"
               .formatted(JAAS, JAAS_FORM));
     }

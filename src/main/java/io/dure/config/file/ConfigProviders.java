@@ -1,5 +1,6 @@
-package io.dure.config;
+package io.dure.config.file;
 
+import io.dure.config.ConfigException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +30,7 @@ final class ConfigProviders {
   private ConfigProviders() {}
 
   static Map<String, String> substitute(Map<String, String> written, Map<String, String> variables)
-      throws SettingsException {
+      throws ConfigException {
     var declared = new ConfigProviders();
     for (String name : SettingValues.items(written.getOrDefault(KEY, ""))) {
       // None of the three providers holds a resource, so they are not closed.
@@ -47,7 +48,7 @@ final class ConfigProviders {
 
   private static ConfigProvider create(
       String name, Map<String, String> written, Map<String, String> variables)
-      throws SettingsException {
+      throws ConfigException {
     String classKey = KEY + "." + name + ".class";
     ConfigProvider provider =
         switch (written.getOrDefault(classKey, "").trim()) {
@@ -55,7 +56,7 @@ final class ConfigProviders {
           case PACKAGE + "FileConfigProvider" -> new FileConfigProvider();
           case PACKAGE + "DirectoryConfigProvider" -> new DirectoryConfigProvider();
           default ->
-              throw new SettingsException(
+              throw new ConfigException(
                   "%s must be EnvVarConfigProvider, FileConfigProvider or DirectoryConfigProvider, with the prefix %s (other classes are not loaded)"
                       .formatted(classKey, PACKAGE));
         };
@@ -69,12 +70,12 @@ final class ConfigProviders {
     try {
       provider.configure(parameters);
     } catch (KafkaException | IllegalArgumentException e) {
-      throw new SettingsException("%s* is invalid: %s".formatted(prefix, e.getMessage()));
+      throw new ConfigException("%s* is invalid: %s".formatted(prefix, e.getMessage()));
     }
     return provider;
   }
 
-  private String substituteIn(String key, String value) throws SettingsException {
+  private String substituteIn(String key, String value) throws ConfigException {
     if (!value.contains("${")) {
       return value;
     }
@@ -87,10 +88,10 @@ final class ConfigProviders {
     return reference.appendTail(result).toString();
   }
 
-  private String lookUp(String key, String provider, String reference) throws SettingsException {
+  private String lookUp(String key, String provider, String reference) throws ConfigException {
     if (!providers.containsKey(provider)) {
       if (USUAL_NAMES.contains(provider)) {
-        throw new SettingsException(
+        throw new ConfigException(
             "%s refers to the config provider %s, which is not declared; add it to %s and set %s.%s.class"
                 .formatted(key, provider, KEY, KEY, provider));
       }
@@ -104,11 +105,11 @@ final class ConfigProviders {
               .data()
               .getOrDefault(key, reference);
     } catch (KafkaException | IllegalArgumentException e) {
-      throw new SettingsException(
+      throw new ConfigException(
           "%s refers to %s, which cannot be read: %s".formatted(key, reference, e.getMessage()));
     }
     if (value.equals(reference)) {
-      throw new SettingsException(
+      throw new ConfigException(
           "%s refers to %s, which has no value; define it, and check that %s.%s.param.* allows it"
               .formatted(key, reference, KEY, provider));
     }

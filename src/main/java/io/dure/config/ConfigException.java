@@ -1,10 +1,10 @@
-package io.dure.server;
+package io.dure.config;
 
 /**
  * Invalid settings or arguments. The message says what is wrong, why, and what to do. Nothing was
  * changed.
  */
-public final class ConfigException extends Exception {
+public sealed class ConfigException extends Exception permits InvalidValue {
   private static final long serialVersionUID = 1L;
 
   public ConfigException(String message) {

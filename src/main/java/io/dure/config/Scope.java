@@ -1,0 +1,12 @@
+package io.dure.config;
+
+/** What a setting applies to. All settings but those of {@link #NODE} can change at runtime. */
+public enum Scope {
+  /** One process, which reads the setting at startup. */
+  NODE,
+  /** One broker or all brokers. A value set at runtime overrides the one given at startup. */
+  BROKER,
+  TOPIC,
+  GROUP,
+  CLIENT_METRICS
+}

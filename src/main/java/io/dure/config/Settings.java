@@ -1,0 +1,68 @@
+package io.dure.config;
+
+import io.dure.base.Check;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The registry of all settings. Keys are Kafka's where the meaning is Kafka's. */
+public final class Settings {
+  public static final List<Section> SECTIONS =
+      List.of(
+          NodeKeys.KEYS,
+          StorageKeys.KEYS,
+          NetworkKeys.KEYS,
+          CoordinatorKeys.KEYS,
+          BalanceKeys.KEYS,
+          SecurityKeys.KEYS,
+          TlsKeys.KEYS,
+          SaslKeys.KEYS,
+          OAuthKeys.KEYS,
+          TopicKeys.KEYS,
+          GroupKeys.KEYS,
+          ClientMetricsKeys.KEYS);
+
+  public static final List<Setting<?>> ALL =
+      SECTIONS.stream().flatMap(section -> section.settings().stream()).toList();
+
+  /** What the help lists. A broker also accepts all {@link #TOPIC_DEFAULTS} at startup. */
+  public static final List<Setting<?>> STARTUP =
+      ALL.stream().filter(Settings::isListedAtStartup).toList();
+
+  /** The broker synonyms of topic settings. */
+  public static final List<Setting<?>> TOPIC_DEFAULTS =
+      TopicKeys.KEYS.settings().stream().filter(each -> each.scope() == Scope.BROKER).toList();
+
+  private static final Map<Scope, Map<String, Setting<?>>> BY_KEY = index();
+
+  private Settings() {}
+
+  private static boolean isListedAtStartup(Setting<?> setting) {
+    return (setting.scope() == Scope.NODE || setting.scope() == Scope.BROKER)
+        && !setting.is(Setting.Trait.RUNTIME_ONLY)
+        && !setting.is(Setting.Trait.DERIVED);
+  }
+
+  private static Map<Scope, Map<String, Setting<?>>> index() {
+    Map<Scope, Map<String, Setting<?>>> index = new EnumMap<>(Scope.class);
+    for (Setting<?> setting : ALL) {
+      var ofScope = index.computeIfAbsent(setting.scope(), _ -> new TreeMap<>());
+      Check.that(
+          ofScope.put(setting.key(), setting) == null, "%s is declared twice", setting.key());
+    }
+    return index;
+  }
+
+  /** The settings of the scope, sorted by key, without internal ones. */
+  public static List<Setting<?>> of(Scope scope) {
+    return BY_KEY.getOrDefault(scope, Map.of()).values().stream()
+        .filter(setting -> !setting.is(Setting.Trait.INTERNAL))
+        .toList();
+  }
+
+  public static Optional<Setting<?>> find(Scope scope, String key) {
+    return Optional.ofNullable(BY_KEY.getOrDefault(scope, Map.of()).get(key));
+  }
+}

@@ -1,0 +1,266 @@
+package io.dure.config;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The values that a setting can have, and how they are parsed. Immutable. */
+public final class ValueType<T> {
+  /** The type as DescribeConfigs returns it, with Kafka's code. */
+  public enum Code {
+    BOOLEAN(1),
+    STRING(2),
+    INT(3),
+    LONG(5),
+    DOUBLE(6),
+    LIST(7),
+    CLASS(8),
+    PASSWORD(9);
+
+    private final byte id;
+
+    Code(int id) {
+      this.id = (byte) id;
+    }
+
+    public byte id() {
+      return id;
+    }
+  }
+
+  /** The smallest and the largest value of a whole number. */
+  public record Bounds(long min, long max) {}
+
+  interface Parser<T> {
+    T parse(String text) throws InvalidValue;
+  }
+
+  /** A restriction on new values. Stored values are exempt: an earlier release accepted them. */
+  private interface Constraint<T> {
+    void check(String text, T value) throws InvalidValue;
+  }
+
+  static final ValueType<Boolean> BOOLEAN =
+      new ValueType<>(Code.BOOLEAN, "true or false", ValueType::parseBoolean);
+  static final ValueType<String> PASSWORD =
+      new ValueType<>(Code.PASSWORD, "any text", String::trim);
+  static final ValueType<List<String>> LIST =
+      new ValueType<>(Code.LIST, "a list", ValueType::items);
+  static final ValueType<Double> RATIO =
+      new ValueType<>(Code.DOUBLE, "0.0 to 1.0", ValueType::parseDouble)
+          .where((_, value) -> checkRange(value >= 0, value <= 1, 0.0, 1.0));
+
+  private final Code code;
+  private final String range;
+  private final String unit;
+  private final Optional<Bounds> bounds;
+  private final Parser<T> parser;
+  private final Constraint<T> constraint;
+
+  /**
+   * @param range the allowed values, for messages and documentation
+   */
+  ValueType(Code code, String range, Parser<T> parser) {
+    this(code, range, "", Optional.empty(), parser, (_, _) -> {});
+  }
+
+  private ValueType(
+      Code code,
+      String range,
+      String unit,
+      Optional<Bounds> bounds,
+      Parser<T> parser,
+      Constraint<T> constraint) {
+    this.code = code;
+    this.range = range;
+    this.unit = unit;
+    this.bounds = bounds;
+    this.parser = parser;
+    this.constraint = constraint;
+  }
+
+  public static ValueType<Integer> int32(int min) {
+    return int32(min, Integer.MAX_VALUE);
+  }
+
+  public static ValueType<Integer> int32(int min, int max) {
+    return whole(Code.INT, min, max, text -> (int) parseWhole(text, Code.INT));
+  }
+
+  static ValueType<Long> int64(long min) {
+    return int64(min, Long.MAX_VALUE);
+  }
+
+  static ValueType<Long> int64(long min, long max) {
+    return whole(Code.LONG, min, max, text -> parseWhole(text, Code.LONG));
+  }
+
+  private static <N extends Number> ValueType<N> whole(
+      Code code, long min, long max, Parser<N> parser) {
+    Constraint<N> inRange =
+        (_, value) -> checkRange(value.longValue() >= min, value.longValue() <= max, min, max);
+    var bounds = Optional.of(new Bounds(min, max));
+    return new ValueType<>(code, min + " to " + max, "", bounds, parser, inRange);
+  }
+
+  static ValueType<String> string(String range) {
+    return new ValueType<>(Code.STRING, range, String::trim);
+  }
+
+  /** A list without its empty items. */
+  static ValueType<List<String>> strings(String range) {
+    return new ValueType<>(
+        Code.LIST, range, text -> items(text).stream().filter(item -> !item.isEmpty()).toList());
+  }
+
+  /** Exactly one of the choices. */
+  static ValueType<String> oneOf(String... choices) {
+    return new ValueType<String>(Code.STRING, String.join(", ", choices), text -> text)
+        .where((_, value) -> checkChoices(List.of(value), choices));
+  }
+
+  /** One of the choices in any case; the value is in lower case. */
+  static ValueType<String> choice(String... choices) {
+    Parser<String> lowerCase = text -> text.trim().toLowerCase(Locale.ROOT);
+    return new ValueType<>(Code.STRING, String.join(", ", choices), lowerCase)
+        .where(oneOf(choices).constraint);
+  }
+
+  static ValueType<List<String>> listOf(String... choices) {
+    return new ValueType<>(Code.LIST, "a list of " + String.join(", ", choices), LIST.parser)
+        .where((_, value) -> checkChoices(value, choices));
+  }
+
+  /** Whether a class of Kafka is named whose function is built in. No other class is accepted. */
+  static ValueType<Boolean> onlyClass(String name) {
+    return new ValueType<Boolean>(Code.CLASS, name + " or nothing", text -> !text.isBlank())
+        .where((text, isNamed) -> {
+          if (isNamed && !text.trim().equals(name)) {
+            throw new InvalidValue("classes of one's own are not loaded");
+          }
+        });
+  }
+
+  /** This type with a unit, for the help text. */
+  ValueType<T> in(String newUnit) {
+    return new ValueType<>(code, range, newUnit, bounds, parser, constraint);
+  }
+
+  /** This type, and -1, which stands for {@code none}. */
+  ValueType<T> orNone(T none) {
+    Parser<T> either = text -> text.strip().equals("-1") ? none : read(text);
+    return new ValueType<>(code, "-1, " + range, unit, bounds, either, (_, _) -> {});
+  }
+
+  /** This type, restricted to texts that match. */
+  ValueType<T> matching(String regex, String advice) {
+    Pattern pattern = Pattern.compile(regex);
+    return where((text, value) -> {
+      constraint.check(text, value);
+      if (!pattern.matcher(text).matches()) {
+        throw new InvalidValue(advice);
+      }
+    });
+  }
+
+  private ValueType<T> where(Constraint<T> newConstraint) {
+    return new ValueType<>(code, range, unit, bounds, parser, newConstraint);
+  }
+
+  public Code code() {
+    return code;
+  }
+
+  public String range() {
+    return range;
+  }
+
+  public String unit() {
+    return unit;
+  }
+
+  /** Empty unless the value is a whole number. */
+  public Optional<Bounds> bounds() {
+    return bounds;
+  }
+
+  /** Parses and checks a value that is given at startup under this key. */
+  public T read(String key, String text) throws ConfigException {
+    try {
+      return read(text);
+    } catch (InvalidValue e) {
+      throw rejected(key, text, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The error for a value that is given at startup. */
+  public ConfigException rejected(String key, String text, String reason) {
+    return new ConfigException(
+        "%s=%s is refused: %s; allowed: %s".formatted(key, text, reason, range));
+  }
+
+  T read(String text) throws InvalidValue {
+    T value = parser.parse(text);
+    constraint.check(text, value);
+    return value;
+  }
+
+  /** Parses a stored value without checking its range; empty if it is not of this type. */
+  Optional<T> stored(String text) {
+    try {
+      return Optional.of(parser.parse(text));
+    } catch (InvalidValue _) {
+      return Optional.empty();
+    }
+  }
+
+  /** The items of a comma-separated list. */
+  public static List<String> items(String text) {
+    return text.isBlank() ? List.of() : Arrays.stream(text.split(",")).map(String::strip).toList();
+  }
+
+  private static boolean parseBoolean(String text) throws InvalidValue {
+    boolean value = text.strip().equalsIgnoreCase("true");
+    if (!value && !text.strip().equalsIgnoreCase("false")) {
+      throw new InvalidValue("neither true nor false", "Expected value to be either true or false");
+    }
+    return value;
+  }
+
+  private static long parseWhole(String text, Code code) throws InvalidValue {
+    try {
+      long value = Long.parseLong(text.strip());
+      if (code == Code.INT && value != (int) value) {
+        throw new InvalidValue("out of range", "Not a number of type INT");
+      }
+      return value;
+    } catch (NumberFormatException _) {
+      throw new InvalidValue("not a whole number", "Not a number of type " + code);
+    }
+  }
+
+  private static double parseDouble(String text) throws InvalidValue {
+    try {
+      return Double.parseDouble(text.strip());
+    } catch (NumberFormatException _) {
+      throw new InvalidValue("Not a number of type DOUBLE");
+    }
+  }
+
+  private static void checkRange(boolean atLeast, boolean atMost, Number min, Number max)
+      throws InvalidValue {
+    if (!atLeast || !atMost) {
+      String limit = atLeast ? "no more than " + max : "at least " + min;
+      throw new InvalidValue("out of range", "Value must be " + limit);
+    }
+  }
+
+  private static void checkChoices(List<String> items, String[] choices) throws InvalidValue {
+    if (!List.of(choices).containsAll(items)) {
+      throw new InvalidValue(
+          "not one of these", "String must be one of: " + String.join(", ", choices));
+    }
+  }
+}
