@@ -61,6 +61,8 @@ class ArchitectureTest {
           List.of("api", "replica", "append", "read", "repair"),
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
+          "server",
+          List.of("directory", "config", "secure", "listener", "bootstrap"),
           "runtime",
           List.of(
               "loop", "settings", "storage", "durability", "peer", "host", "metadata", "partition"),

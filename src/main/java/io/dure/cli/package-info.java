@@ -4,7 +4,7 @@
  *
  * <p>{@link io.dure.cli.DureCommand} lists the commands. The options of a command are the annotated
  * fields of its class; {@link io.dure.cli.ClusterOptions} has those that all commands for a cluster
- * take. The options of {@code ./dure start} are in {@code io.dure.server.Arguments}.
+ * take. The options of {@code ./dure start} are in {@code io.dure.server.config.Arguments}.
  */
 @NullMarked
 package io.dure.cli;

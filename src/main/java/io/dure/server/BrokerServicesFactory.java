@@ -23,6 +23,7 @@ import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.MigrationPolicy;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.Loop;
+import io.dure.server.config.Config;
 import io.dure.txn.TxnSettings;
 import java.io.File;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.dure.server;
 import io.dure.base.MemoryBudget;
 import io.dure.base.MemoryShare;
 import io.dure.config.NetworkKeys;
+import io.dure.server.config.Config;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

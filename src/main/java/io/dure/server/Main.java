@@ -2,6 +2,9 @@ package io.dure.server;
 
 import io.dure.base.DiskException;
 import io.dure.config.ConfigException;
+import io.dure.server.config.Arguments;
+import io.dure.server.config.Config;
+import io.dure.server.config.SecureSettings;
 import java.security.Security;
 import java.util.List;
 import java.util.Locale;

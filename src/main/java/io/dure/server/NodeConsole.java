@@ -15,6 +15,8 @@ import io.dure.net.tls.Tls;
 import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
+import io.dure.server.config.Config;
+import io.dure.server.listener.ServerListeners;
 import java.io.File;
 import java.io.IOException;
 import java.util.List;

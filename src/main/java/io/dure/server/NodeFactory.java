@@ -13,6 +13,8 @@ import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.settings.JournalSettings;
 import io.dure.runtime.settings.NodeSettings;
+import io.dure.server.bootstrap.NodeIdentity;
+import io.dure.server.config.Config;
 import java.util.Optional;
 
 /** Creates the {@link Node} of this broker from its settings and its identity. */

@@ -7,6 +7,8 @@ import io.dure.net.PeerEvents;
 import io.dure.runtime.Node;
 import io.dure.runtime.host.PeerComparedClock;
 import io.dure.runtime.peer.PeerMessage;
+import io.dure.server.bootstrap.Admission;
+import io.dure.server.bootstrap.NodeIdentity;
 import io.dure.wire.JoinRequest;
 import io.dure.wire.PeerHello;
 import java.util.Optional;

@@ -2,6 +2,8 @@ package io.dure.server;
 
 import io.dure.config.TlsKeys;
 import io.dure.net.tls.TlsSettings;
+import io.dure.server.config.Config;
+import io.dure.server.config.EnvironmentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,15 +18,13 @@ import org.slf4j.LoggerFactory;
  * console is. It has one line: the process id, and {@code HOST:PORT} or {@code off}.
  */
 final class ReadyFile {
-  static final String VARIABLE = "DURE_READY_FILE";
-
   private static final Pattern READY = Pattern.compile("^ready .* console=(\\S+)");
 
   private ReadyFile() {}
 
   /** Returns a consumer of the broker's output lines that writes the file at the ready line. */
   static Consumer<String> writer(Config config, Map<String, String> variables) {
-    String file = variables.getOrDefault(VARIABLE, "");
+    String file = variables.getOrDefault(EnvironmentSettings.READY_FILE, "");
     return line -> {
       Matcher ready = READY.matcher(line);
       if (!file.isEmpty() && ready.find()) {

@@ -13,6 +13,12 @@ import io.dure.net.tls.TlsSettings;
 import io.dure.rpc.PeerRequest;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.storage.FileDisk;
+import io.dure.server.bootstrap.Membership;
+import io.dure.server.config.Config;
+import io.dure.server.config.ListenerConfig;
+import io.dure.server.config.SecureSettings;
+import io.dure.server.directory.DataFolder;
+import io.dure.server.directory.MetaProperties;
 import io.dure.server.secure.AdminAccount;
 import io.dure.server.secure.AuthorityRequests;
 import io.dure.server.secure.AuthorityRollout;
@@ -37,7 +43,7 @@ import java.util.stream.Collectors;
  * that is not secure. Confined to the main thread, except for {@link #answer} and {@link
  * #ownHosts}.
  */
-final class ServerSecurity {
+public final class ServerSecurity {
   private final Config config;
   private final Optional<NodeSecurity> security;
   private volatile Optional<Cluster> cluster = Optional.empty();
@@ -49,7 +55,7 @@ final class ServerSecurity {
   }
 
   /** Makes or fetches the certificates that the settings name, as far as they are missing. */
-  static ServerSecurity open(Config config, FileDisk disk, Clock clock)
+  public static ServerSecurity open(Config config, FileDisk disk, Clock clock)
       throws ConfigException, InterruptedException {
     if (!config.get(SecurityKeys.SECURE)) {
       return new ServerSecurity(config, Optional.empty());

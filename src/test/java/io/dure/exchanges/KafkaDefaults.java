@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  */
 final class KafkaDefaults {
   /** The file in which Dure looks up keys that it does not have. */
-  static final Path FILE = Path.of("src/main/resources/io/dure/server/kafka-settings.properties");
+  static final Path FILE =
+      Path.of("src/main/resources/io/dure/server/config/kafka-settings.properties");
 
   private KafkaDefaults() {}
 

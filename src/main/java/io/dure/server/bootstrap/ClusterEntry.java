@@ -1,0 +1,279 @@
+package io.dure.server.bootstrap;
+
+import io.dure.base.Clock;
+import io.dure.base.Endpoint;
+import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.net.PeerRejections;
+import io.dure.net.SocketLoop;
+import io.dure.server.config.Config;
+import io.dure.server.config.VoterConfig;
+import io.dure.server.config.VoterConfig.Voter;
+import io.dure.server.directory.MetaProperties;
+import io.dure.server.listener.BrokerCredentialsCheck;
+import io.dure.server.listener.ServerListeners;
+import io.dure.wire.PeerHello;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Takes a starting node into its cluster: connects to the other nodes, determines the voters, and
+ * ends a start that cannot succeed. Confined to the main thread.
+ */
+public final class ClusterEntry {
+  /** A step on the main thread. An exception ends the process. */
+  public interface Task {
+    void run() throws ConfigException;
+  }
+
+  /** The server, as far as the entry needs it. */
+  public interface Host {
+    /** Runs the task on the main thread. Callable from any thread. */
+    void post(Task task);
+
+    void dial(Endpoint address);
+
+    /** Exchanges hellos with the peer again. */
+    void greet(Endpoint address);
+
+    /** The peers that this node has a connection to. Callable from any thread. */
+    Set<NodeId> connected();
+
+    /** Whether the node has started and can commit metadata without its peers. */
+    boolean isOnlyVoter();
+
+    /**
+     * The voters are known. Called once.
+     *
+     * @param cluster the cluster that a peer has reported; empty if none has
+     */
+    void open(Optional<UUID> cluster, List<NodeId> voters);
+  }
+
+  /** The parts that are used with Kafka's voter list. */
+  private record Listed(VoterMembership membership, VoterDiscovery discovery) {}
+
+  private static final int MAX_EARLY_PEERS = 1_000;
+
+  private final NodeIdentity identity;
+  private final Clock clock;
+  private final Host host;
+  private final List<Endpoint> addresses;
+  private final VoterSource source;
+  private final Optional<Listed> listed;
+  private final OnlyVoterCheck onlyVoterCheck;
+  private final StartRejections rejections = new StartRejections();
+
+  /** The data directory has belonged to a cluster before this start. */
+  private final boolean returning;
+
+  /** Peers without a cluster that were met before this node had one. */
+  private final Map<NodeId, Endpoint> early = new HashMap<>();
+
+  /** Addresses that {@link #onHungUp} is probing. */
+  private final Set<Endpoint> probing = new HashSet<>();
+
+  private boolean clusterAnnounced;
+  private boolean serving;
+
+  public ClusterEntry(
+      Config config, NodeIdentity identity, ServerListeners listeners, Clock clock, Host host)
+      throws ConfigException {
+    this.identity = identity;
+    this.clock = clock;
+    this.host = host;
+    MetaProperties meta = identity.meta();
+    returning = meta.cluster().isPresent();
+    clusterAnnounced = returning;
+    Membership membership = Membership.of(config, meta, identity.address());
+    addresses = membership.addresses();
+    onlyVoterCheck =
+        membership.onlyVoterCheck(
+            config, List.of(identity.address(), config.get(NodeKeys.LISTENERS)));
+    Optional<VoterConfig> voters = config.voters();
+    if (voters.isPresent()) {
+      var ofList = new VoterMembership(voters.get(), meta);
+      var discovery = new VoterDiscovery(voters.get(), config, identity, listeners, clock);
+      source = ofList;
+      listed = Optional.of(new Listed(ofList, discovery));
+    } else {
+      source = membership;
+      listed = Optional.empty();
+    }
+    if (!returning && voters.filter(list -> list.namesOthers(meta.node())).isPresent()) {
+      BrokerCredentialsCheck.checkUsable(config.listeners().getFirst().name(), listeners.brokers());
+    }
+    if (!returning && identity.hello().founders().size() > 1) {
+      BrokerCredentialsCheck.checkAuthorized(listeners.brokers());
+    }
+  }
+
+  public OnlyVoterCheck onlyVoterCheck() {
+    return onlyVoterCheck;
+  }
+
+  /** Binds the controller listener, if this node has one. */
+  public void bind(List<SocketLoop> loops) throws ConfigException {
+    if (listed.isPresent()) {
+      listed.get().discovery().bind(loops);
+    }
+  }
+
+  /** Connects to the known addresses, and opens the node if its voters are known. */
+  public void start() {
+    addresses.forEach(host::dial);
+    listed.ifPresent(parts -> parts.discovery().start(new Located(parts)));
+    source.voters().ifPresent(voters -> host.open(Optional.empty(), voters));
+  }
+
+  /** How long after the listeners have started {@link #onMembersAwaited} is due. */
+  public long memberWaitMs() {
+    return listed.filter(parts -> parts.discovery().isReachable()).isPresent()
+        ? VoterMembership.ONLY_VOTER_WAIT_MS
+        : 0;
+  }
+
+  /** Lets a new only voter found its cluster, unless a member has connected meanwhile. */
+  public void onMembersAwaited() {
+    if (listed.isPresent() && listed.get().membership().onNoMemberConnected()) {
+      host.open(Optional.empty(), source.voters().orElseThrow());
+    }
+  }
+
+  /** Takes the hello of a peer on the inter-broker listener, whichever side has connected. */
+  public void onMet(PeerHello peer) throws ConfigException {
+    if (peer.cluster().isPresent()) {
+      onlyVoterCheck.onMember(peer.node());
+    } else {
+      if (!clusterAnnounced && early.size() < MAX_EARLY_PEERS) {
+        early.put(peer.node(), peer.endpoint());
+      }
+      if (listed.isPresent() && !peer.founders().isEmpty()) {
+        // Founders need connections in both directions, and this one may not be located yet.
+        host.dial(peer.endpoint());
+      }
+    }
+    if (source.onMet(peer)) {
+      host.open(peer.cluster(), source.voters().orElseThrow());
+    }
+  }
+
+  /**
+   * This node's hello names its cluster now. Nodes that wait to join it learn that from a hello.
+   */
+  public void onClusterKnown() {
+    clusterAnnounced = true;
+    identity.meta().voters().forEach(early::remove);
+    early.values().forEach(host::greet);
+    early.clear();
+  }
+
+  public void onAccepted(Endpoint address) {
+    probing.remove(address);
+    rejections.onAccepted(address);
+  }
+
+  public void onRejected(Endpoint address, String reason) throws ConfigException {
+    if (!serving) {
+      rejections.onRejected(address, reason, clock.nowMs());
+      checkRejections();
+    }
+  }
+
+  /** Finds out, on another thread, whether a running server has closed the connection. */
+  public void onHungUp(Endpoint address) {
+    if (serving || !probing.add(address)) {
+      return;
+    }
+    Thread.ofVirtual()
+        .name("probe " + address)
+        .start(() -> {
+          boolean running = PeerSocket.isServerRunning(address);
+          host.post(() -> {
+            if (probing.remove(address) && running) {
+              onRejected(address, PeerRejections.OTHER_PROTOCOL);
+            }
+          });
+        });
+  }
+
+  /**
+   * Throws if peers reject this node so that its start cannot succeed. A member of a cluster gives
+   * up only if most other members reject it and none accepts it.
+   */
+  public void checkRejections() throws ConfigException {
+    boolean accepted = source.voters().isPresent() && !host.connected().isEmpty();
+    if (serving || accepted || host.isOnlyVoter()) {
+      return;
+    }
+    int members = Math.max(identity.meta().members().size(), identity.meta().voters().size() - 1);
+    rejections.check(returning ? members / 2 + 1 : source.fatalRejections(), clock.nowMs());
+  }
+
+  public void onServing() {
+    serving = true;
+    listed.ifPresent(parts -> parts.discovery().onServing());
+  }
+
+  /** Describes what the start waits for while the voters are unknown. */
+  public String waitsFor() {
+    return source.waitsFor();
+  }
+
+  /** Moves the results of the locator to the main thread. */
+  private final class Located implements VoterLocator.Results {
+    private final Listed parts;
+    private final Map<Voter, NodeId> nodes = new ConcurrentHashMap<>();
+
+    Located(Listed parts) {
+      this.parts = parts;
+    }
+
+    @Override
+    public boolean isWanted(Voter voter) {
+      NodeId node = nodes.get(voter);
+      return node == null || !(node.equals(identity.node()) || host.connected().contains(node));
+    }
+
+    @Override
+    public void onLocated(Voter voter, PeerHello peer) {
+      nodes.put(voter, peer.node());
+      host.post(() -> {
+        if (source.voters().isEmpty()) {
+          parts.discovery().checkConnectable(voter, peer);
+        }
+        if (!peer.endpoint().equals(voter.address())) {
+          onAccepted(voter.address());
+        }
+        host.dial(peer.endpoint());
+        boolean twin =
+            peer.node().equals(identity.node())
+                && !peer.process().equals(identity.hello().process());
+        // The inter-broker handshake reports a node id that is used twice.
+        if (!twin && parts.membership().onLocated(voter, peer.node())) {
+          host.open(Optional.empty(), source.voters().orElseThrow());
+        }
+      });
+    }
+
+    @Override
+    public void onRejected(Voter voter, String reason) {
+      onUnreachable(voter, reason);
+      if (!returning) { // a member also connects to the addresses in its data directory
+        host.post(() -> ClusterEntry.this.onRejected(voter.address(), reason));
+      }
+    }
+
+    @Override
+    public void onUnreachable(Voter voter, String reason) {
+      host.post(() -> parts.membership().onUnreachable(voter, reason));
+    }
+  }
+}

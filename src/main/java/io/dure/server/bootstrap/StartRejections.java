@@ -1,0 +1,52 @@
+package io.dure.server.bootstrap;
+
+import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks the peers that reject this node's credentials while it starts, and decides when waiting
+ * cannot help. A rejection counts until a connection to that address succeeds, because the peer may
+ * have exited for the same reason. Holds one entry per dialed address. Not thread-safe.
+ */
+final class StartRejections {
+  /** A peer that is starting or stopping may reject connections for a moment. */
+  static final long GRACE_MS = 5_000;
+
+  private static final int MIN_ATTEMPTS = 3;
+
+  private record Rejection(String reason, long firstMs, int attempts) {}
+
+  private final Map<Endpoint, Rejection> rejections = new LinkedHashMap<>();
+
+  void onRejected(Endpoint address, String reason, long nowMs) {
+    rejections.merge(
+        address,
+        new Rejection(reason, nowMs, 1),
+        (earlier, _) -> new Rejection(reason, earlier.firstMs(), earlier.attempts() + 1));
+  }
+
+  void onAccepted(Endpoint address) {
+    rejections.remove(address);
+  }
+
+  /** Throws with the reasons if at least {@code fatal} addresses have lasting rejections. */
+  void check(int fatal, long nowMs) throws ConfigException {
+    List<Map.Entry<Endpoint, Rejection>> lasting =
+        rejections.entrySet().stream()
+            .filter(each -> each.getValue().attempts() >= MIN_ATTEMPTS)
+            .filter(each -> nowMs - each.getValue().firstMs() >= GRACE_MS)
+            .toList();
+    if (!lasting.isEmpty() && lasting.size() >= fatal) {
+      throw new ConfigException(
+          lasting.stream()
+              .map(each ->
+                  "cannot connect to the node at %s: %s"
+                      .formatted(each.getKey(), each.getValue().reason()))
+              .collect(Collectors.joining("\n")));
+    }
+  }
+}

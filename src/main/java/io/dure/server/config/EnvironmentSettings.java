@@ -1,0 +1,126 @@
+package io.dure.server.config;
+
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.file.SettingValues;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * Translates environment variables to settings ({@code dure start --env}): {@code DURE_…}, {@code
+ * KAFKA_…} of the Apache, Confluent and wurstmeister images, and Bitnami's {@code KAFKA_CFG_…}.
+ * {@link ImageVariables} and {@link BitnamiSecurity} read the variables that are not settings.
+ */
+public final class EnvironmentSettings {
+  /** Names the file that the broker writes for a health check when it is ready. */
+  public static final String READY_FILE = "DURE_READY_FILE";
+
+  private static final String OWN = "DURE_";
+  private static final String KAFKA = "KAFKA_";
+  private static final String BITNAMI = "KAFKA_CFG_";
+  private static final String OF_LISTENER = "listener.name.";
+
+  /** Variables of the launcher, and of Kafka's scripts. */
+  private static final Set<String> OTHERS =
+      Set.of(
+          "DURE_AOT",
+          "DURE_HOME",
+          "DURE_JAVA_HOME",
+          "DURE_JOIN_TOKEN",
+          "DURE_JVM_OPTS",
+          "DURE_LAUNCHER",
+          ImageVariables.ROOT,
+          READY_FILE,
+          "KAFKA_DEBUG",
+          "KAFKA_ENABLE_KRAFT",
+          "KAFKA_GC_LOG_OPTS",
+          "KAFKA_HEAP_OPTS",
+          "KAFKA_HOME",
+          "KAFKA_MOUNTED_CONF_DIR",
+          "KAFKA_OPTS",
+          "KAFKA_VERSION");
+
+  private static final List<String> OTHER_BEGINNINGS =
+      List.of("KAFKA_JMX_", "KAFKA_JVM_", "KAFKA_LOG4J_", "KAFKA_TOOLS_");
+
+  /** Kubernetes gives every container the addresses of services: KAFKA_PORT=tcp://10.0.0.7:9092. */
+  private static final Pattern OF_SERVICES =
+      Pattern.compile(
+          "(DURE|KAFKA)_(.*_)?(SERVICE_(HOST|PORT).*|PORT_\\d+_.*|PORT=(tcp|udp|sctp)://.*)");
+
+  private EnvironmentSettings() {}
+
+  /** Own variables win over those of other images. */
+  static Map<String, String> read(Map<String, String> variables) throws ConfigException {
+    var settings = new HashMap<String, String>();
+    for (String beginning : List.of(KAFKA, BITNAMI, OWN)) {
+      for (Map.Entry<String, String> variable : new TreeMap<>(variables).entrySet()) {
+        String name = variable.getKey();
+        if (name.startsWith(beginning)
+            && !(beginning.equals(KAFKA) && name.startsWith(BITNAMI))
+            && isSetting(name, variable.getValue())) {
+          settings.put(key(name.substring(beginning.length())), variable.getValue());
+        }
+      }
+    }
+    new ImageVariables(variables).settings().forEach(settings::putIfAbsent);
+    return settings;
+  }
+
+  private static boolean isSetting(String name, String value) {
+    // An empty variable counts as not given, except where the empty value turns a check off.
+    return (!value.isBlank() || name.endsWith("_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM"))
+        && !OTHERS.contains(name)
+        && !ImageVariables.reads(name)
+        && !BitnamiSecurity.reads(name)
+        && !OF_SERVICES.matcher(name + "=" + value).matches()
+        && OTHER_BEGINNINGS.stream().noneMatch(name::startsWith);
+  }
+
+  /** Kafka's images write a dot as one underscore, an underscore as two, and a dash as three. */
+  private static String key(String name) {
+    return name.toLowerCase(Locale.ROOT).replace('_', '.').replace("...", "-").replace("..", "_");
+  }
+
+  /**
+   * Corrects the separators in the listener and mechanism names of the given keys. Only these names
+   * contain dashes and underscores, and variables spell them in several ways: as above, with the
+   * two swapped (earlier releases), or with a single underscore (Bitnami).
+   */
+  static void matchListenerNames(Map<String, String> settings, Set<String> keys) {
+    List<String> names =
+        SettingValues.items(settings.getOrDefault(NodeKeys.LISTENERS.key(), "")).stream()
+            .map(item -> item.contains("://") ? item.substring(0, item.indexOf("://")) : "")
+            .map(name -> name.strip().toLowerCase(Locale.ROOT))
+            .toList();
+    for (String key : keys) {
+      String rest = key.startsWith(OF_LISTENER) ? key.substring(OF_LISTENER.length()) : key;
+      String matched = key.startsWith(OF_LISTENER) ? OF_LISTENER + withListener(rest, names) : key;
+      String corrected = matched.replaceFirst("scram[-_.]sha[-_.](?=256|512)", "scram-sha-");
+      if (!corrected.equals(key)) {
+        Optional.ofNullable(settings.remove(key))
+            .ifPresent(value -> settings.put(corrected, value));
+      }
+    }
+  }
+
+  /** The longest name that fits wins; among equally long ones, that which is spelled exactly. */
+  private static String withListener(String key, List<String> listeners) {
+    return listeners.stream()
+        .filter(name -> !name.isEmpty() && dotted(key).startsWith(dotted(name) + "."))
+        .max(Comparator.comparingInt(String::length).thenComparing(name -> key.startsWith(name)))
+        .map(name -> name + key.substring(name.length()))
+        .orElse(key);
+  }
+
+  private static String dotted(String name) {
+    return name.replace('-', '.').replace('_', '.');
+  }
+}

@@ -1,0 +1,101 @@
+package io.dure.server.config;
+
+import io.dure.config.ConfigException;
+import io.dure.config.file.ClientSettings;
+import io.dure.net.login.Mechanism;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.NoSuchAlgorithmException;
+import java.security.URIParameter;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+
+/** Reads a listener's users from the {@code KafkaServer} section of a JAAS file. */
+final class JaasFile {
+  /** The setting that names the file. It has the name of Java's system property. */
+  static final String KEY = ClientSettings.JAAS_FILE;
+
+  private static final String SECTION = "KafkaServer";
+
+  private JaasFile() {}
+
+  /**
+   * Returns the login module of each mechanism, in the notation of {@code sasl.jaas.config}. The
+   * section {@code LISTENER.KafkaServer} wins over {@code KafkaServer}.
+   */
+  static Map<Mechanism, String> read(String file, String listener) throws ConfigException {
+    Configuration sections = load(file);
+    String own = listener.toLowerCase(Locale.ROOT) + "." + SECTION;
+    AppConfigurationEntry[] modules = sections.getAppConfigurationEntry(own);
+    if (modules == null) {
+      modules = sections.getAppConfigurationEntry(SECTION);
+    }
+    if (modules == null) {
+      throw rejected(file, "it has neither a section %s nor %s".formatted(SECTION, own));
+    }
+    var texts = new EnumMap<Mechanism, String>(Mechanism.class);
+    for (AppConfigurationEntry module : modules) {
+      for (Mechanism mechanism : Mechanism.values()) {
+        if (module.getLoginModuleName().endsWith(moduleName(mechanism))) {
+          texts.putIfAbsent(mechanism, text(module));
+        }
+      }
+    }
+    if (texts.isEmpty()) {
+      throw rejected(
+          file,
+          "it names %s, but only Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule are supported"
+              .formatted(modules[0].getLoginModuleName()));
+    }
+    return texts;
+  }
+
+  private static Configuration load(String file) throws ConfigException {
+    try {
+      Path path = file.startsWith("file:") ? Path.of(URI.create(file)) : Path.of(file);
+      if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
+        throw rejected(file, "it does not exist, or this user may not read it");
+      }
+      return Configuration.getInstance("JavaLoginConfig", new URIParameter(path.toUri()));
+    } catch (NoSuchAlgorithmException | IllegalArgumentException e) {
+      // The parser's message can quote a password.
+      throw rejected(
+          file, "check its syntax: values are quoted, and modules and sections end with ';'");
+    }
+  }
+
+  private static String moduleName(Mechanism mechanism) {
+    return switch (mechanism) {
+      case PLAIN -> ".PlainLoginModule";
+      case SCRAM_SHA_256, SCRAM_SHA_512 -> ".ScramLoginModule";
+      case OAUTHBEARER -> ".OAuthBearerLoginModule";
+    };
+  }
+
+  private static String text(AppConfigurationEntry module) {
+    var options = new TreeMap<String, String>();
+    module.getOptions().forEach((name, value) -> options.put(name, String.valueOf(value)));
+    return text(module.getLoginModuleName(), options);
+  }
+
+  /** Formats a login module as a value of {@code sasl.jaas.config}. */
+  static String text(String module, Map<String, String> options) {
+    var text = new StringBuilder(module).append(" required");
+    options.forEach(
+        (name, value) -> text.append(' ').append(quoted(name)).append('=').append(quoted(value)));
+    return text.append(';').toString();
+  }
+
+  private static String quoted(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + '"';
+  }
+
+  private static ConfigException rejected(String file, String reason) {
+    return new ConfigException("cannot use the JAAS file %s (%s): %s".formatted(file, KEY, reason));
+  }
+}

@@ -1,0 +1,102 @@
+package io.dure.server.config;
+
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Applies or rejects the identity and membership settings of Kafka's ZooKeeper mode. */
+final class ZooKeeperSettings {
+  private static final String BROKER_ID = "broker.id";
+  private static final String NODE_ID = NodeKeys.NODE_ID.key();
+
+  /** Kafka's value for an id that is generated. */
+  private static final String GENERATED = "-1";
+
+  /** Settings that require other brokers if they are above 1. */
+  private static final List<String> REPLICA_COUNTS =
+      List.of(
+          "default.replication.factor",
+          "min.insync.replicas",
+          "offsets.topic.replication.factor",
+          "transaction.state.log.replication.factor",
+          "transaction.state.log.min.isr");
+
+  private ZooKeeperSettings() {}
+
+  /**
+   * Replaces {@code broker.id} with {@code node.id}. If it cannot be applied and the node may start
+   * all the same, it stays in the settings and is reported as unused.
+   *
+   * @param overridden whether {@code --node} or {@code DURE_NODE_ID} is given, which always win
+   */
+  static void applyBrokerId(Map<String, String> settings, boolean overridden)
+      throws ConfigException {
+    String text = settings.getOrDefault(BROKER_ID, "");
+    if (text.isEmpty() || text.equals(GENERATED)) {
+      return;
+    }
+    int id = NodeKeys.NODE_ID.type().read(BROKER_ID, text);
+    if (settings.containsKey(NODE_ID)) {
+      if (NodeKeys.NODE_ID.read(settings.get(NODE_ID)) == id) {
+        settings.remove(BROKER_ID);
+      } else if (!overridden) {
+        throw new ConfigException(
+            "broker.id=%d and node.id=%s differ; remove broker.id, or set both to the same value"
+                .formatted(id, settings.get(NODE_ID)));
+      }
+      return;
+    }
+    Optional<DataLocation.Owner> owner = DataLocation.owner(settings);
+    if (owner.isEmpty() || owner.get().nodeId().equals(Integer.toString(id))) {
+      settings.remove(BROKER_ID);
+      settings.put(NODE_ID, Integer.toString(id));
+    } else if (!owner.get().equals(new DataLocation.Owner("1", false))) {
+      // A single broker 1 is what earlier releases created whatever broker.id said; it continues.
+      throw new ConfigException(
+          "broker.id=%1$d is rejected: the data directory %2$s belongs to node %3$s (earlier releases ignored broker.id). Set broker.id=%3$s to keep its data, or choose another directory with log.dirs"
+              .formatted(id, DataLocation.directory(settings), owner.get().nodeId()));
+    }
+  }
+
+  /** Rejects a file that expects to find other brokers through ZooKeeper. */
+  static void rejectCluster(Map<String, String> settings) throws ConfigException {
+    boolean namesMembers =
+        List.of(
+                NodeKeys.CLUSTER.key(),
+                NodeKeys.JOIN.key(),
+                SecurityKeys.JOIN_TOKEN.key(),
+                VoterSettings.VOTERS,
+                VoterSettings.BOOTSTRAP_SERVERS)
+            .stream()
+            .anyMatch(key -> !settings.getOrDefault(key, "").isEmpty());
+    if (settings.getOrDefault("zookeeper.connect", "").isEmpty() || namesMembers) {
+      return;
+    }
+    Optional<String> evidence = evidenceOfPeers(settings);
+    if (evidence.isPresent()
+        && DataLocation.owner(settings).filter(DataLocation.Owner::hasPeers).isEmpty()) {
+      throw new ConfigException(
+          "zookeeper.connect is rejected: %s requires several brokers, and brokers do not find each other through ZooKeeper. List them on each broker with cluster=ID@HOST:PORT,... (--cluster, DURE_CLUSTER). For a single broker, remove zookeeper.connect"
+              .formatted(evidence.get()));
+    }
+  }
+
+  private static Optional<String> evidenceOfPeers(Map<String, String> settings)
+      throws ConfigException {
+    for (String key : REPLICA_COUNTS) {
+      String value = settings.getOrDefault(key, "");
+      if (value.matches("\\d{1,9}") && Integer.parseInt(value) > 1) {
+        return Optional.of(key + "=" + value);
+      }
+    }
+    return NodeKeys.CREATE_TOPICS
+        .read(settings.getOrDefault(NodeKeys.CREATE_TOPICS.key(), ""))
+        .stream()
+        .filter(topic -> topic.replicas() > 1)
+        .map(topic -> "the topic " + topic.name() + " of " + NodeKeys.CREATE_TOPICS.key())
+        .findFirst();
+  }
+}

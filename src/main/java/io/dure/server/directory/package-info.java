@@ -1,0 +1,9 @@
+/**
+ * The data directory of a node: its lock, and the files that belong to the whole node.
+ *
+ * <p>Start reading at {@link io.dure.server.directory.DataFolder}.
+ */
+@NullMarked
+package io.dure.server.directory;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,111 @@
+package io.dure.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.Endpoint;
+import io.dure.base.FeatureRange;
+import io.dure.base.NodeId;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.Feature;
+import io.dure.metadata.MetadataRecord;
+import io.dure.server.directory.MetaProperties;
+import io.dure.wire.PeerHello;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Which brokers a member of a cluster accepts. */
+class AdmissionTest {
+  private static final UUID CLUSTER = new UUID(7, 7);
+  private static final MetaProperties SELF =
+      new MetaProperties(new NodeId(1), Optional.of(CLUSTER), voters(1, 2, 3), List.of());
+
+  /** 2026-11-26T12:00:00Z. */
+  private static final long NOON_MS = 1_795_694_400_000L;
+
+  private static final ClusterImage FOUNDED =
+      ClusterImage.EMPTY.apply(List.of(new MetadataRecord.ClusterFormed(CLUSTER)), 1);
+
+  private static List<NodeId> voters(int... ids) {
+    return Arrays.stream(ids).mapToObj(NodeId::new).toList();
+  }
+
+  private static PeerHello node(int id, Optional<UUID> cluster, long wallMs) {
+    return new PeerHello(
+            new NodeId(id),
+            new UUID(9, id),
+            cluster,
+            new Endpoint("h" + id, 9092),
+            List.of(),
+            List.of())
+        .supporting(Feature.supported())
+        .at(wallMs);
+  }
+
+  private static Optional<String> objection(ClusterImage image, PeerHello peer) {
+    return Admission.objection(SELF, image, NOON_MS, peer);
+  }
+
+  @Test
+  void aNewBrokerWithAWrongClockIsRefusedWithBothTimes() {
+    Optional<String> early = objection(FOUNDED, node(4, Optional.empty(), NOON_MS - 3_600_000));
+    Optional<String> late = objection(FOUNDED, node(4, Optional.empty(), NOON_MS + 61_000));
+
+    assertThat(early.orElseThrow())
+        .contains("3600 s", "node 4 at h4:9092 says 2026-11-26T11:00:00Z")
+        .contains("node 1 2026-11-26T12:00:00Z", "set the clock");
+    assertThat(late).isPresent();
+  }
+
+  @Test
+  void aNewBrokerWithASmallClockDifferenceIsAccepted() {
+    assertThat(objection(FOUNDED, node(4, Optional.empty(), NOON_MS + 59_000))).isEmpty();
+  }
+
+  @Test
+  void aMemberWithAWrongClockIsAccepted() {
+    assertThat(objection(FOUNDED, node(4, Optional.of(CLUSTER), 0))).isEmpty();
+  }
+
+  @Test
+  void aMemberThatReturnsWithAnEmptyFolderIsAccepted() {
+    ClusterImage shrunk = FOUNDED.apply(List.of(new MetadataRecord.VotersChanged(voters(1, 2))), 2);
+
+    assertThat(objection(FOUNDED, node(3, Optional.empty(), NOON_MS))).isEmpty();
+    assertThat(objection(shrunk, node(3, Optional.empty(), NOON_MS))).isEmpty();
+  }
+
+  @Test
+  void aBrokerWithoutARequiredFeatureIsRefusedWithTheSolution() {
+    ClusterImage later =
+        FOUNDED.apply(List.of(new MetadataRecord.FeatureLevelSet("group.version", 1)), 2);
+    List<FeatureRange> earlier = List.of(new FeatureRange("group.version", 0, 0));
+    PeerHello member = node(4, Optional.of(CLUSTER), NOON_MS);
+
+    assertThat(objection(later, member)).isEmpty();
+    assertThat(objection(FOUNDED, member.supporting(earlier))).isEmpty();
+    assertThat(objection(later, member.supporting(earlier)).orElseThrow())
+        .contains("works at level 1 of group.version", "node 4 at h4:9092 supports no level of it")
+        .contains("the release that the others run", "downgrade --feature group.version=0");
+  }
+
+  @Test
+  void aFeatureLevelThatCannotBeLoweredIsNotSuggested() {
+    ClusterImage later =
+        FOUNDED.apply(List.of(new MetadataRecord.FeatureLevelSet("metadata.version", 33)), 2);
+    PeerHello earlier =
+        node(4, Optional.of(CLUSTER), NOON_MS)
+            .supporting(List.of(new FeatureRange("metadata.version", 30, 32)));
+
+    assertThat(objection(later, earlier).orElseThrow())
+        .contains("supports only 30-32")
+        .doesNotContain("kafka-features");
+  }
+
+  @Test
+  void foundersDoNotCompareClocks() {
+    assertThat(objection(ClusterImage.EMPTY, node(4, Optional.empty(), 0))).isEmpty();
+  }
+}

@@ -1,0 +1,202 @@
+package io.dure.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.base.Endpoint;
+import io.dure.base.NodeId;
+import io.dure.config.ConfigException;
+import io.dure.net.login.Mechanism;
+import io.dure.server.config.Config;
+import io.dure.server.config.ControllerListenerSettings;
+import io.dure.server.config.VoterConfig;
+import io.dure.server.config.VoterConfig.Voter;
+import io.dure.server.config.VoterSettings;
+import io.dure.server.directory.MetaProperties;
+import io.dure.wire.PeerHello;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Founding and joining with Kafka's voter list. */
+class VoterMembershipTest {
+  private static final String THREE = "1@h:9093,2@h:9094,3@h:9095";
+  private static final String COMBINED = "broker,controller";
+
+  @Test
+  void founderWaitsForAllOtherFounders() throws ConfigException {
+    VoterMembership membership = fresh(1, voters(THREE, COMBINED));
+
+    assertThat(membership.onNoMemberConnected()).isFalse();
+    assertThat(membership.onMet(founder(2))).isFalse();
+    assertThat(membership.onMet(founder(7))).as("an unlisted node").isFalse();
+    assertThat(membership.waitsFor()).contains("3@h:9095").doesNotContain("2@h:9094");
+    assertThat(membership.onMet(founder(3))).isTrue();
+    assertThat(membership.voters()).contains(ids(1, 2, 3));
+  }
+
+  @Test
+  void responseAtTheVoterAddressDoesNotCountAsAHello() throws ConfigException {
+    VoterConfig config = voters("1@h:9093,2@h:9094", COMBINED);
+
+    assertThat(fresh(1, config).onLocated(config.voters().get(1), new NodeId(2))).isFalse();
+  }
+
+  @Test
+  void brokerOnlyNodeNeverFoundsACluster() throws ConfigException {
+    VoterMembership membership = fresh(2, voters("1@h:9093", "broker"));
+
+    assertThat(membership.onNoMemberConnected()).isFalse();
+    assertThat(membership.onMet(founder(1))).isFalse();
+    assertThat(membership.onMet(member(1, ids(1)))).isTrue();
+    assertThat(membership.voters()).contains(ids(1));
+  }
+
+  @Test
+  void onlyVoterFoundsAClusterAfterItsWait() throws ConfigException {
+    VoterMembership membership = fresh(1, voters("1@h:9093", COMBINED));
+
+    assertThat(membership.onMet(founder(2))).isFalse();
+    assertThat(membership.onNoMemberConnected()).isTrue();
+    assertThat(membership.voters()).contains(ids(1));
+  }
+
+  @Test
+  void onlyVoterJoinsTheClusterOfAMemberThatConnectsDuringItsWait() throws ConfigException {
+    VoterMembership membership = fresh(1, voters("1@h:9093", COMBINED));
+
+    assertThat(membership.onMet(hello(2, List.of()).with(Optional.of(new UUID(1, 2)), ids(1))))
+        .isTrue();
+    assertThat(membership.onNoMemberConnected()).isFalse();
+  }
+
+  @Test
+  void bootstrapServersFoundWithTheIdsReportedAtTheirAddresses() throws ConfigException {
+    VoterConfig config = config(VoterSettings.BOOTSTRAP_SERVERS, "a:9093,b:9093", COMBINED);
+    for (int self : List.of(5, 9)) {
+      VoterMembership membership = fresh(self, config);
+      membership.onMet(founder(5));
+      membership.onMet(founder(6));
+      membership.onLocated(config.voters().get(0), new NodeId(5));
+      membership.onLocated(config.voters().get(1), new NodeId(6));
+
+      assertThat(membership.voters())
+          .isEqualTo(self == 5 ? Optional.of(ids(5, 6)) : Optional.empty());
+    }
+  }
+
+  @Test
+  void singleBootstrapServerOnAnotherHostIsNotThisNode() throws ConfigException {
+    String key = VoterSettings.BOOTSTRAP_SERVERS;
+
+    assertThat(fresh(2, config(key, "other:9093", COMBINED)).onNoMemberConnected()).isFalse();
+    assertThat(fresh(2, config(key, "localhost:9093", COMBINED)).onNoMemberConnected()).isTrue();
+  }
+
+  @Test
+  void existingDirectoryOpensWhateverTheListSays() throws ConfigException {
+    var alone = new MetaProperties(new NodeId(7), Optional.of(new UUID(1, 2)), ids(7), List.of());
+
+    assertThat(new VoterMembership(voters(THREE, COMBINED), alone).voters()).contains(ids(7));
+  }
+
+  @Test
+  void contradictionsAreRejected() throws ConfigException {
+    VoterConfig three = voters(THREE, COMBINED);
+
+    assertThatThrownBy(() -> fresh(4, three)).hasMessageContaining("has the role controller");
+    assertThatThrownBy(() -> fresh(1, voters(THREE, "broker"))).hasMessageContaining("lists it");
+    assertThatThrownBy(three::defaultId).hasMessageContaining("node.id");
+    assertThatThrownBy(() -> fresh(1, three).onLocated(three.voters().get(1), new NodeId(3)))
+        .hasMessageContaining("node 3 listens at that address");
+    assertThatThrownBy(
+            () -> fresh(1, voters("1@h:9093,2@h:9094", COMBINED)).onMet(member(2, ids(2))))
+        .hasMessageContaining("[1, 2] here, but [1, 2, 3]");
+    assertThatThrownBy(() -> voters("1@h:9093,1@g:9093", COMBINED)).hasMessageContaining("twice");
+    assertThatThrownBy(() -> voters("h:9093", COMBINED)).hasMessageContaining("ID@HOST:PORT");
+    assertThatThrownBy(() -> voters(THREE, "observer")).hasMessageContaining("process.roles");
+  }
+
+  @Test
+  void earlierReleasesAreExpectedAtThisNodesPortOnDistinctHosts() throws ConfigException {
+    assertThat(voters("1@a:9093,2@b:9093", COMBINED).ofEarlierReleases(19092))
+        .map(Voter::toString)
+        .containsExactly("1@a:19092", "2@b:19092");
+    assertThat(voters(THREE, COMBINED).ofEarlierReleases(19092)).isEmpty();
+  }
+
+  @Test
+  void controllerOnlyNodeAdvertisesItsVoterAddress() throws ConfigException {
+    Config config =
+        Config.of(
+            Map.of(
+                "node.id", "2",
+                "process.roles", "controller",
+                "listeners", "CONTROLLER://:9094",
+                "controller.listener.names", "CONTROLLER",
+                "inter.broker.listener.name", "PLAINTEXT",
+                "controller.quorum.voters", THREE));
+
+    assertThat(config.listeners().getFirst().advertised()).contains(new Endpoint("h", 9094));
+    assertThat(config.withoutEffect()).isEmpty();
+  }
+
+  @Test
+  void saslSettingsThatOnlyTheControllerListenerUsesAreApplied() throws ConfigException {
+    Config config =
+        Config.of(
+            Map.of(
+                "listeners", "SSL://:9092",
+                "controller.listener.names", "CONTROLLER",
+                "listener.security.protocol.map", "SSL:SSL,CONTROLLER:SASL_SSL",
+                "sasl.enabled.mechanisms", "PLAIN",
+                "sasl.mechanism.controller.protocol", "PLAIN",
+                "controller.quorum.voters", THREE));
+
+    ControllerListenerSettings listener = config.voters().orElseThrow().listener().orElseThrow();
+    assertThat(listener.read(new Endpoint("h", 9093)).logins().orElseThrow().betweenBrokers())
+        .contains(Mechanism.PLAIN);
+  }
+
+  private static VoterConfig voters(String list, String roles) throws ConfigException {
+    return config(VoterSettings.VOTERS, list, roles);
+  }
+
+  private static VoterConfig config(String key, String list, String roles) throws ConfigException {
+    var settings = new HashMap<>(Map.of(key, list, "process.roles", roles));
+    settings.put("controller.listener.names", "CONTROLLER");
+    settings.put("listeners", "PLAINTEXT://:9092,CONTROLLER://:9093");
+    return Config.of(settings).voters().orElseThrow();
+  }
+
+  private static VoterMembership fresh(int node, VoterConfig config) throws ConfigException {
+    return new VoterMembership(
+        config, new MetaProperties(new NodeId(node), Optional.empty(), List.of(), List.of()));
+  }
+
+  private static PeerHello hello(int node, List<String> founders) {
+    return new PeerHello(
+        new NodeId(node),
+        new UUID(9, node),
+        Optional.empty(),
+        new Endpoint("h", node),
+        founders,
+        List.of());
+  }
+
+  private static PeerHello founder(int node) {
+    return hello(node, List.of("1", "2", "3"));
+  }
+
+  private static PeerHello member(int node, List<NodeId> voters) {
+    return founder(node).with(Optional.of(new UUID(1, 2)), voters);
+  }
+
+  private static List<NodeId> ids(int... values) {
+    return Arrays.stream(values).mapToObj(NodeId::new).toList();
+  }
+}

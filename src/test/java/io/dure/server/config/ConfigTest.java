@@ -1,0 +1,207 @@
+package io.dure.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.CoordinatorKeys;
+import io.dure.config.NodeKeys;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.StorageKeys;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Settings, command line flags and defaults, and which values are refused. */
+class ConfigTest {
+  @TempDir Path folder;
+
+  @Test
+  void allSettingsHaveDefaults() throws ConfigException {
+    Config config = config();
+
+    assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("127.0.0.1", 9092));
+    assertThat(config.get(NodeKeys.LOG_DIRS)).isEqualTo("dure-data");
+    assertThat(config.isGiven(NodeKeys.NODE_ID)).isFalse();
+    assertThat(config.withoutEffect()).isEmpty();
+  }
+
+  @Test
+  void assignorsMayHaveKafkasClassNames() throws ConfigException {
+    Config config =
+        config(
+            "-c",
+            "group.consumer.assignors=range,"
+                + " org.apache.kafka.coordinator.group.assignor.UniformAssignor");
+
+    assertThat(config.get(CoordinatorKeys.CONSUMER_ASSIGNORS)).containsExactly("range", "uniform");
+    assertThat(config().get(CoordinatorKeys.CONSUMER_ASSIGNORS))
+        .containsExactly("uniform", "range");
+    assertThat(config.withoutEffect()).isEmpty();
+  }
+
+  @Test
+  void invalidGroupSettingsAreRefused() {
+    assertRefused("group.consumer.assignors=com.example.Mine", "there is no assignor com.example");
+    assertRefused("group.consumer.assignors=", "one of the names is empty");
+    assertRefused("group.consumer.assignors=range,range", "range is there twice");
+    assertRefused("group.consumer.migration.policy=both", "not one of these");
+    assertRefused(
+        "group.consumer.min.session.timeout.ms=50000",
+        "must be at least group.consumer.min.session.timeout.ms (50000)");
+    assertRefused(
+        "group.consumer.max.heartbeat.interval.ms=900",
+        "must be at least group.consumer.heartbeat.interval.ms (1000)");
+    assertRefused(
+        "group.consumer.session.timeout.ms=1000",
+        "must be less than group.consumer.session.timeout.ms (1000)");
+  }
+
+  private void assertRefused(String setting, String reason) {
+    assertThatThrownBy(() -> config("-c", setting)).hasMessageContaining(reason);
+  }
+
+  @Test
+  void flagsAreSettings() throws ConfigException {
+    Config config =
+        config(
+            "--node",
+            "3",
+            "--listen=0.0.0.0:7000",
+            "--advertise",
+            "broker3:7000",
+            "--data",
+            "/tmp/x",
+            "--cluster",
+            "a:1, b:2",
+            "--console",
+            "off");
+
+    assertThat(config.get(NodeKeys.NODE_ID)).isEqualTo(3);
+    assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("0.0.0.0", 7000));
+    assertThat(config.get(NodeKeys.ADVERTISED_LISTENERS)).isEqualTo(new Endpoint("broker3", 7000));
+    assertThat(config.list(NodeKeys.CLUSTER)).containsExactly("a:1", "b:2");
+  }
+
+  @Test
+  void defaultsOfTopicsAreTakenInKafkasUnits() throws ConfigException {
+    Config config =
+        config(
+            "-c",
+            "log.retention.hours=2",
+            "-c",
+            "log.roll.hours=3",
+            "-c",
+            "log.roll.ms=7",
+            "-c",
+            "log.cleanup.policy=compact");
+
+    assertThat(config.topicDefaults())
+        .isEqualTo(
+            Map.of(
+                "log.retention.ms",
+                "7200000",
+                "log.roll.ms",
+                "7",
+                "log.cleanup.policy",
+                "compact"));
+    assertThat(config.withoutEffect()).isEmpty();
+    assertThatThrownBy(() -> config("-c", "log.cleanup.policy=burn"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("compact, delete");
+  }
+
+  @Test
+  void theCommandLineWinsOverTheFile() throws Exception {
+    Path file = folder.resolve("node.properties");
+    Files.writeString(file, "num.partitions=4\nmessage.max.bytes = 2000\n# a comment\n");
+
+    Config config = config("-c", "num.partitions=6", "--config", file.toString());
+
+    assertThat(config.get(StorageKeys.NUM_PARTITIONS)).isEqualTo(6);
+    assertThat(config.topicDefaults()).containsEntry("message.max.bytes", "2000");
+  }
+
+  @Test
+  void unknownKeysAreAcceptedAndReported() throws ConfigException {
+    assertThat(config("-c", "log.cleaner.threads=2", "-c", "zookeeper.connect=x").withoutEffect())
+        .containsExactly("log.cleaner.threads", "zookeeper.connect");
+  }
+
+  @Test
+  void aMistypedKeyIsRefusedOnTheCommandLineAndReportedFromAFile() throws Exception {
+    assertThatThrownBy(() -> config("-c", "num.partitons=3"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("did you mean num.partitions?");
+    assertThatThrownBy(() -> config("-c", "retention.ms=3"))
+        .hasMessageContaining("did you mean log.retention.ms?");
+    Path file = Files.writeString(folder.resolve("node.properties"), "num.partitons=3\n");
+    assertThat(config("--config", file.toString()).notices())
+        .containsExactly(
+            "settings without effect here: num.partitons: not known; did you mean num.partitions?");
+  }
+
+  @Test
+  void severalDataFoldersAreRefusedUnlessOneFolderHasThatName() throws Exception {
+    assertThatThrownBy(() -> config("-c", "log.dirs=/a,/b")).hasMessageContaining("one folder");
+    Path odd = Files.createDirectory(folder.resolve("a,b"));
+    assertThat(config("--data", odd.toString()).get(NodeKeys.LOG_DIRS)).isEqualTo(odd.toString());
+  }
+
+  @Test
+  void aWrongValueIsRefusedWithReasonAndRange() {
+    assertThatThrownBy(() -> config("-c", "num.partitions=0"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessage("num.partitions=0 is refused: out of range; allowed: 1 to 10000");
+    assertThatThrownBy(() -> config("-c", "num.partitions=many"))
+        .hasMessageContaining("not a whole number")
+        .hasMessageContaining("1 to 10000");
+    assertThatThrownBy(() -> config("-c", "auto.create.topics.enable=maybe"))
+        .hasMessageContaining("true or false");
+    assertThatThrownBy(() -> config("--listen", "9092")).hasMessageContaining("HOST:PORT");
+    assertThatThrownBy(() -> config("--listen", "h:70000")).hasMessageContaining("65535");
+  }
+
+  @Test
+  void aWrongCommandLineIsRefused() {
+    assertThatThrownBy(() -> config("--nodes", "3")).hasMessageContaining("unknown flag --nodes");
+    assertThatThrownBy(() -> config("--node")).hasMessageContaining("needs a value");
+    assertThatThrownBy(() -> config("-c", "oops")).hasMessageContaining("key=value");
+    assertThatThrownBy(() -> config("--config", "/does/not/exist"))
+        .hasMessageContaining("cannot read");
+    assertThatThrownBy(() -> config("--cluster", "a:1", "--join", "b:1"))
+        .hasMessageContaining("exclude each other");
+  }
+
+  @Test
+  void addressesMayBeWrittenAsKafkaDoes() throws ConfigException {
+    assertThat(config("-c", "listeners=PLAINTEXT://:9093").get(NodeKeys.LISTENERS))
+        .isEqualTo(new Endpoint("0.0.0.0", 9093));
+    assertThat(config("--listen", "[::1]:9093").get(NodeKeys.LISTENERS))
+        .isEqualTo(new Endpoint("::1", 9093));
+  }
+
+  @Test
+  void everySettingIsExplainedAndItsDefaultAllowed() throws ConfigException {
+    var keys = new HashSet<String>();
+    for (Setting<?> setting : Settings.STARTUP) {
+      assertThat(keys.add(setting.key())).as(setting.key()).isTrue();
+      assertThat(setting.text()).as(setting.key()).endsWith(".");
+      if (!setting.defaultValue().isEmpty()) {
+        setting.read(setting.defaultValue());
+      }
+    }
+    assertThat(Arguments.help()).contains(keys);
+  }
+
+  private static Config config(String... args) throws ConfigException {
+    Map<String, String> settings = Arguments.settings(List.of(args));
+    return Config.of(settings);
+  }
+}

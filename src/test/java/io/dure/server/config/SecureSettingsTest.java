@@ -1,0 +1,149 @@
+package io.dure.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.base.Endpoint;
+import io.dure.config.ConfigException;
+import io.dure.config.NodeKeys;
+import io.dure.config.SecurityKeys;
+import io.dure.config.Setting;
+import io.dure.pki.Authorities;
+import io.dure.pki.ClusterAuthority;
+import io.dure.pki.JoinToken;
+import io.dure.pki.SecurityFolder;
+import io.dure.runtime.loop.SystemClock;
+import io.dure.runtime.storage.FileDisk;
+import io.dure.server.ServerSecurity;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which settings follow from {@code --secure}, a join token or a secure data folder. */
+class SecureSettingsTest {
+  @TempDir private Path data;
+
+  private Map<String, String> complete(Map<String, String> variables, String... flags)
+      throws ConfigException {
+    var all = new ArrayList<>(List.of("--data", data.toString()));
+    all.addAll(List.of(flags));
+    return SecureSettings.complete(Arguments.settings(all), variables);
+  }
+
+  private Config config(String... flags) throws ConfigException {
+    return Config.of(complete(Map.of(), flags));
+  }
+
+  private void makeSecure() throws Exception {
+    SecurityFolder.in(data).store(Authorities.only(ClusterAuthority.create(Instant.now())));
+  }
+
+  private static String token() throws Exception {
+    Instant now = Instant.now();
+    return JoinToken.create(ClusterAuthority.create(now), now, JoinToken.LIFE).text();
+  }
+
+  @Test
+  void anOpenNodeKeepsItsSettings() throws Exception {
+    assertThat(complete(Map.of())).isEqualTo(Map.of("log.dirs", data.toString()));
+    assertThat(config().get(SecurityKeys.SECURE)).isFalse();
+    assertThat(config().listeners().getFirst().tls()).isEmpty();
+  }
+
+  @Test
+  void aSecureNodeUsesItsOwnCertificatesHoweverItIsStarted() throws Exception {
+    Config first = config("--secure", "--listen", "10.0.0.1:9092");
+    makeSecure();
+    Config later = config("--listen=10.0.0.1:9092");
+
+    for (Config config : List.of(first, later)) {
+      assertThat(config.get(SecurityKeys.SECURE)).isTrue();
+      assertThat(config.get(NodeKeys.LISTENERS)).isEqualTo(new Endpoint("10.0.0.1", 9092));
+      ListenerConfig listener = config.listeners().getFirst();
+      assertThat(listener.protocol()).isEqualTo("SASL_SSL");
+      assertThat(listener.logins()).isPresent();
+      assertThat(config.authorizer()).isPresent();
+      assertThat(listener.tls().orElseThrow().ssl())
+          .containsEntry("ssl.keystore.location", data + "/security/node.pem")
+          .containsEntry("ssl.truststore.location", data + "/security/ca.pem");
+    }
+  }
+
+  @Test
+  void whileAClusterBecomesSecureWhoDoesNotLogInGoesOn() throws Exception {
+    Setting<Set<String>> superUsers = SecurityKeys.SUPER_USERS;
+    Config both = config("--secure", "-c", "ssl.allow.plaintext=true");
+    Config secure = config("--secure", "-c", "super.users=User:eve");
+
+    assertThat(both.get(superUsers))
+        .containsExactlyInAnyOrder("User:admin", "User:CN=dure-node", "User:ANONYMOUS");
+    assertThat(secure.get(superUsers))
+        .containsExactlyInAnyOrder("User:admin", "User:CN=dure-node", "User:eve");
+  }
+
+  @Test
+  void aTokenMayComeByItselfFromAFileOrFromTheEnvironment() throws Exception {
+    String token = token();
+    Path file = Files.writeString(data.resolve("token"), token + "\n");
+    List<Map<String, String>> ways =
+        List.of(
+            complete(Map.of(), "--token", token),
+            complete(Map.of(), "--token", file.toString()),
+            complete(Map.of("DURE_JOIN_TOKEN", token)));
+    for (Map<String, String> settings : ways) {
+      Config config = Config.of(settings);
+      assertThat(config.get(SecurityKeys.SECURE)).isTrue();
+      assertThat(SecureSettings.token(config).orElseThrow().text()).isEqualTo(token);
+      assertThat(config.textOf(SecurityKeys.JOIN_TOKEN)).isEmpty();
+    }
+    Config broken = config("--token", token.substring(3));
+    assertThatThrownBy(() -> SecureSettings.token(broken))
+        .hasMessageContaining("./dure token")
+        .hasMessageNotContaining(token.substring(20));
+  }
+
+  @Test
+  void contradictionsAreRefused() throws Exception {
+    assertRefused("--secure makes a new cluster", "--secure", "--join", "10.0.0.1:9092");
+    assertRefused(
+        "takes encrypted connections only", "--secure", "--listen", "PLAINTEXT://10.0.0.1:9092");
+    assertRefused("makes its certificates itself", "--secure", "-c", "ssl.keystore.location=a.pem");
+    assertRefused("has a join token", "--token", token(), "-c", "secure=false");
+    makeSecure();
+    assertRefused("secure by its data folder", "-c", "secure=false");
+    assertThat(config("--join", "10.0.0.1:9092").get(SecurityKeys.SECURE)).isTrue();
+  }
+
+  @Test
+  void namedListenerWithoutTlsIsRejectedBeforeACaIsCreated() throws Exception {
+    for (String protocol : List.of("SASL_PLAINTEXT", "PLAINTEXT")) {
+      Config config =
+          config(
+              "--secure",
+              "-c",
+              "listeners=IN://127.0.0.1:9092,OUT://127.0.0.1:9094",
+              "-c",
+              "inter.broker.listener.name=IN",
+              "-c",
+              "listener.security.protocol.map=IN:SASL_SSL,OUT:" + protocol);
+      try (FileDisk disk = FileDisk.open(data)) {
+        assertThatThrownBy(() -> ServerSecurity.open(config, disk, new SystemClock()))
+            .isInstanceOf(ConfigException.class)
+            .hasMessageContaining("listener OUT uses " + protocol);
+      }
+    }
+    assertThat(SecurityFolder.in(data).exists()).isFalse();
+  }
+
+  private void assertRefused(String reason, String... flags) {
+    assertThatThrownBy(() -> config(flags))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(reason);
+  }
+}

@@ -1,0 +1,44 @@
+package io.dure.server.listener;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+/** The connection limit leaves file descriptors for segments. */
+class ConnectionLimitTest {
+  @Test
+  void aThirdOfTheFilesIsLeftToSegments() {
+    var limit = new ConnectionLimit(OptionalLong.of(1_024));
+
+    assertThat(limit.limitFor(10_000)).isEqualTo(683);
+    assertThat(limit.limitFor(683)).isEqualTo(683);
+    assertThat(limit.limitFor(0)).isZero();
+    assertThat(limit.limitFor(Integer.MAX_VALUE)).isEqualTo(683);
+  }
+
+  @Test
+  void withoutALimitOfOpenFilesAllConnectionsAreAllowed() {
+    assertThat(new ConnectionLimit(OptionalLong.empty()).limitFor(10_000)).isEqualTo(10_000);
+  }
+
+  @Test
+  void theSoftLimitIsRead() {
+    String processes =
+        "Max processes             127235               127235               processes ";
+    assertThat(
+            ConnectionLimit.openFiles(
+                List.of(
+                    processes,
+                    "Max open files            1024                 524288               files  "
+                        + "   ")))
+        .hasValue(1_024);
+    assertThat(
+            ConnectionLimit.openFiles(
+                List.of(
+                    "Max open files            unlimited            unlimited            files  "
+                        + "   ")))
+        .isEmpty();
+  }
+}
