@@ -59,10 +59,12 @@ class ArchitectureTest {
       Map.of(
           "runtime.partition",
           List.of("api", "replica", "append", "read", "repair"),
+          "console",
+          List.of("login", "http", "node", "records", "access", "metrics", "api"),
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
           "server",
-          List.of("directory", "config", "secure", "listener", "bootstrap"),
+          List.of("directory", "config", "secure", "listener", "bootstrap", "console"),
           "runtime",
           List.of(
               "loop", "settings", "storage", "durability", "peer", "host", "metadata", "partition"),

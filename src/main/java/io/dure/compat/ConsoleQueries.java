@@ -1,10 +1,10 @@
 package io.dure.compat;
 
-import static io.dure.console.Query.encoded;
+import static io.dure.console.http.Query.encoded;
 
 import io.dure.compat.Protocol10Requests.Translation;
-import io.dure.console.Query;
-import io.dure.console.RecordParameters;
+import io.dure.console.http.Query;
+import io.dure.console.records.RecordParameters;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.ConsoleRequest.Backlogs;
 import io.dure.rpc.ConsoleRequest.Clients;

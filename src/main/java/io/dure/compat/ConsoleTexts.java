@@ -1,8 +1,8 @@
 package io.dure.compat;
 
 import io.dure.base.JsonWriter;
-import io.dure.console.AclCommands;
-import io.dure.console.DenialApi;
+import io.dure.console.access.AclCommands;
+import io.dure.console.api.DenialApi;
 import io.dure.rpc.ConsoleRequest.Backlog;
 import io.dure.rpc.ConsoleRequest.Backlogs;
 import io.dure.rpc.ConsoleRequest.Denials;

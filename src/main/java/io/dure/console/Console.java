@@ -1,9 +1,26 @@
 package io.dure.console;
 
 import io.dure.base.Endpoint;
-import io.dure.console.HttpLogin.HttpPage;
+import io.dure.console.access.VisitorRights;
+import io.dure.console.api.Api;
+import io.dure.console.api.ConsoleLinks;
+import io.dure.console.api.VisitorApis;
+import io.dure.console.http.ConsoleSettings;
+import io.dure.console.http.HttpGateway;
+import io.dure.console.http.HttpLogin;
+import io.dure.console.http.HttpLogin.HttpPage;
+import io.dure.console.http.Page;
+import io.dure.console.http.StaticPages;
 import io.dure.console.login.Rights;
 import io.dure.console.login.Visitor;
+import io.dure.console.metrics.HealthPages;
+import io.dure.console.metrics.MetricsPage;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.Events;
+import io.dure.console.node.GroupLag;
+import io.dure.console.node.History;
+import io.dure.console.node.NodeView;
+import io.dure.console.records.LocalRecordReader;
 import io.dure.metadata.ClusterImage;
 import io.dure.rpc.ConsoleRequest;
 import java.io.IOException;

@@ -2,6 +2,11 @@ package io.dure.console;
 
 import io.dure.base.JsonWriter;
 import io.dure.base.PartitionId;
+import io.dure.console.api.ClientApi;
+import io.dure.console.node.History;
+import io.dure.console.node.NodeView;
+import io.dure.console.records.LocalRecordReader;
+import io.dure.console.records.RecordSearch;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
 import io.dure.rpc.ConsoleRequest;

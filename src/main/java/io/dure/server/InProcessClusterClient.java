@@ -4,7 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.config.Setting;
-import io.dure.console.ClusterClient;
+import io.dure.console.node.ClusterClient;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;

@@ -8,7 +8,7 @@ import io.dure.broker.NodeClient;
 import io.dure.config.ConfigException;
 import io.dure.config.NodeKeys;
 import io.dure.console.Console;
-import io.dure.console.ConsoleSettings;
+import io.dure.console.http.ConsoleSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.net.PeerLinks;
 import io.dure.net.tls.Tls;
@@ -16,6 +16,10 @@ import io.dure.net.tls.TlsSettings.ClientAuth;
 import io.dure.runtime.Node;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.server.config.Config;
+import io.dure.server.console.ConsoleRpcClient;
+import io.dure.server.console.InProcessNodeView;
+import io.dure.server.console.InProcessRecordReader;
+import io.dure.server.console.NodeAccounts;
 import io.dure.server.listener.ServerListeners;
 import java.io.File;
 import java.io.IOException;
@@ -59,7 +63,9 @@ final class NodeConsole {
             self,
             node,
             handlers,
-            threads,
+            threads.loops(),
+            threads.sockets(),
+            threads.flusher(),
             peers,
             rpcClient,
             new File(config.get(NodeKeys.LOG_DIRS)).getAbsoluteFile(),

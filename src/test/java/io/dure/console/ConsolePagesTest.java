@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.dure.base.Endpoint;
 import io.dure.base.Incarnation;
 import io.dure.base.NodeId;
-import io.dure.console.ConsoleSettings.Write;
-import io.dure.console.LocalRecordReader.Entry;
+import io.dure.console.http.ConsoleSettings;
+import io.dure.console.http.ConsoleSettings.Write;
+import io.dure.console.http.OriginCheck;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.UserQuotas;
+import io.dure.console.records.LocalRecordReader;
+import io.dure.console.records.LocalRecordReader.Entry;
 import io.dure.metadata.MetadataRecord.BrokerRegistered;
 import io.dure.metadata.MetadataRecord.TargetSet;
 import java.io.IOException;
@@ -232,7 +237,7 @@ class ConsolePagesTest {
         .startsWith("text/javascript");
     assertThat(get("/views/map.js").statusCode()).isEqualTo(200);
     assertThat(get("/../logback.xml").statusCode()).isEqualTo(404);
-    assertThat(get("/%2e%2e/io/dure/console/Api.class").statusCode()).isEqualTo(404);
+    assertThat(get("/%2e%2e/io/dure/console/api/Api.class").statusCode()).isEqualTo(404);
   }
 
   @Test

@@ -8,6 +8,12 @@ import io.dure.base.MemoryUse;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.History;
+import io.dure.console.node.NodeMetrics;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.UserQuotas;
+import io.dure.console.records.LocalRecordReader;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.MetadataRecord;
 import io.dure.metadata.MetadataRecord.BrokerFenced;
@@ -43,58 +49,58 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A node for the console's tests, with a hand-made image and fixed answers. */
-final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
+public final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   static final NodeId SELF = new NodeId(1);
 
-  volatile ClusterImage image = ClusterImage.EMPTY;
-  volatile Map<Integer, Long> unheard = Map.of();
-  volatile List<String> waitsFor = List.of();
-  volatile long wallMs = 1_000_000;
-  volatile Optional<Long> certificateEndsMs = Optional.empty();
-  final List<String> done = new CopyOnWriteArrayList<>();
-  volatile List<Committed> committed = List.of(new Committed("orders", 0, 90));
-  final FakeQuotas quotas = new FakeQuotas();
-  volatile int plannedMoves = 1;
-  volatile List<Denial> denials = List.of();
+  public volatile ClusterImage image = ClusterImage.EMPTY;
+  public volatile Map<Integer, Long> unheard = Map.of();
+  public volatile List<String> waitsFor = List.of();
+  public volatile long wallMs = 1_000_000;
+  public volatile Optional<Long> certificateEndsMs = Optional.empty();
+  public final List<String> done = new CopyOnWriteArrayList<>();
+  public volatile List<Committed> committed = List.of(new Committed("orders", 0, 90));
+  public final FakeQuotas quotas = new FakeQuotas();
+  public volatile int plannedMoves = 1;
+  public volatile List<Denial> denials = List.of();
 
   /**
    * Records by partition and offset. Other partitions have the offsets 0 to 99 and cannot be read.
    */
-  final Map<PartitionId, TreeMap<Long, Entry>> stored = new ConcurrentHashMap<>();
+  public final Map<PartitionId, TreeMap<Long, Entry>> stored = new ConcurrentHashMap<>();
 
   /** Other nodes that answer questions. */
-  volatile Set<NodeId> answering = Set.of();
+  public volatile Set<NodeId> answering = Set.of();
 
   /** The console of the other nodes, if they do not share this node's state. */
-  volatile Optional<Console> otherConsole = Optional.empty();
+  public volatile Optional<Console> otherConsole = Optional.empty();
 
   private final ConsoleRpcHandler consoleRpcHandler =
       new ConsoleRpcHandler(this, this, new History(this));
   private long offset;
 
-  static PartitionId partition(String topic, int index) {
+  public static PartitionId partition(String topic, int index) {
     return new PartitionId(topicId(topic), index);
   }
 
-  static TopicId topicId(String topic) {
+  public static TopicId topicId(String topic) {
     return new TopicId(UUID.nameUUIDFromBytes(topic.getBytes(StandardCharsets.UTF_8)));
   }
 
-  ClusterImage apply(MetadataRecord... records) {
+  public ClusterImage apply(MetadataRecord... records) {
     offset += records.length;
     image = image.apply(List.of(records), offset);
     return image;
   }
 
   /** Registers brokers 1 to {@code count}. */
-  ClusterImage brokers(int count) {
+  public ClusterImage brokers(int count) {
     for (int id = 1; id <= count; id++) {
       broker(id);
     }
     return image;
   }
 
-  ClusterImage broker(int id) {
+  public ClusterImage broker(int id) {
     return apply(
         new BrokerRegistered(
             new NodeId(id),
@@ -104,11 +110,11 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
             Optional.empty()));
   }
 
-  ClusterImage fence(int id) {
+  public ClusterImage fence(int id) {
     return apply(new BrokerFenced(new NodeId(id), new Incarnation(id)));
   }
 
-  ClusterImage unfence(int id) {
+  public ClusterImage unfence(int id) {
     return apply(new BrokerUnfenced(new NodeId(id), new Incarnation(id)));
   }
 
@@ -116,7 +122,7 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
    * Creates a topic. Each partition is led by its first replica, all replicas are in sync, and they
    * are spread over the brokers.
    */
-  ClusterImage topic(String name, int partitions, int brokers) {
+  public ClusterImage topic(String name, int partitions, int brokers) {
     List<MetadataRecord> records = new ArrayList<>();
     records.add(new TopicCreated(topicId(name), name, name.startsWith("__")));
     for (int i = 0; i < partitions; i++) {
@@ -131,7 +137,7 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
     return apply(records.toArray(MetadataRecord[]::new));
   }
 
-  LeaderAppointed appointed(String topic, int index, int epoch, int leader) {
+  public LeaderAppointed appointed(String topic, int index, int epoch, int leader) {
     return new LeaderAppointed(
         partition(topic, index), epoch, new NodeId(leader), new Incarnation(leader));
   }
@@ -176,10 +182,10 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
   }
 
   @Override
-  public io.dure.console.NodeMetrics reading() {
+  public NodeMetrics reading() {
     var latencies = new Latencies();
     latencies.record(3_000_000);
-    return new io.dure.console.NodeMetrics(
+    return new NodeMetrics(
         Map.of("produce", latencies),
         10,
         20,
@@ -189,7 +195,7 @@ final class FakeNode implements NodeView, ClusterClient, LocalRecordReader {
         1_000,
         0,
         500,
-        new io.dure.console.NodeMetrics.Scrub(4_096, 2, 1),
+        new NodeMetrics.Scrub(4_096, 2, 1),
         latencies,
         latencies,
         0,

@@ -1,10 +1,11 @@
 package io.dure.console;
 
+import io.dure.console.node.UserQuotas;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Quotas with waits that a test sets, and a sum of what was counted. */
-final class FakeQuotas implements UserQuotas {
+public final class FakeQuotas implements UserQuotas {
   final Map<Kind, Long> waitsMs = new ConcurrentHashMap<>();
 
   /** By KIND PRINCIPAL. */

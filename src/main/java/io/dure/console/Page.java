@@ -1,8 +1,0 @@
-package io.dure.console;
-
-import java.io.IOException;
-
-/** Answers the requests under one path. Runs on a virtual thread of its own and may block. */
-interface Page {
-  Answer answer(Query query) throws IOException;
-}

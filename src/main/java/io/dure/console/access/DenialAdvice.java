@@ -1,0 +1,219 @@
+package io.dure.console.access;
+
+import io.dure.console.access.AclCommands.Grant;
+import io.dure.console.login.Rights;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.Denial;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Suggests the commands that let a denied client do its job.
+ *
+ * <p>A client is denied at its first request, which needs less than the job does: DESCRIBE to find
+ * a topic or a coordinator, IDEMPOTENT_WRITE to get a producer id. So the job is inferred from the
+ * client's other denials, and then from its permissions. That is a guess: every job that fits is
+ * offered, the likeliest first. One instance serves one request.
+ */
+public final class DenialAdvice {
+  /** Denials of one principal and address that are further apart are unrelated. */
+  private static final long RELATED_MS = 10_000;
+
+  private static final int MAX_TOPICS = 3;
+
+  /** What a command is for. */
+  public enum Purpose {
+    CONSUME,
+    PRODUCE,
+    /** To produce to a topic that is not known: the command has a placeholder. */
+    PRODUCE_TO_UNKNOWN,
+    /** To allow the denied operation and nothing else. */
+    EXACT,
+    REMOVE_RULE
+  }
+
+  public record Suggestion(Purpose purpose, String command) {}
+
+  private record Client(String principal, String host) {
+    static Client of(Denial denial) {
+      return new Client(denial.principal(), denial.host());
+    }
+  }
+
+  private final Map<Client, List<Denial>> byClient;
+  private final ClusterImage image;
+  private final VisitorRights visitor;
+  private final BiFunction<String, String, Rights> rightsOf;
+  private final Map<String, Acl> denyRules = new HashMap<>();
+  private final Map<Denial, Purpose> jobs = new HashMap<>();
+
+  /**
+   * @param denials of all brokers, as the requests of one client go to several
+   * @param image has only the topics that the visitor may describe
+   * @param rightsOf returns the permissions of a principal at an address
+   */
+  public DenialAdvice(
+      List<Denial> denials,
+      ClusterImage image,
+      VisitorRights visitor,
+      BiFunction<String, String, Rights> rightsOf) {
+    this.byClient = denials.stream().collect(Collectors.groupingBy(Client::of));
+    this.image = image;
+    this.visitor = visitor;
+    this.rightsOf = rightsOf;
+    image
+        .acls()
+        .forEach(acl -> {
+          if (acl.permission() == PermissionType.DENY) {
+            denyRules.put(AclCommands.text(acl), acl);
+          }
+        });
+  }
+
+  /** Returns the suggestions for a denial; none for a name that cannot be typed safely. */
+  public List<Suggestion> suggestions(Denial denial) {
+    if (denial.rule().isPresent()) {
+      return suggest(
+              Purpose.REMOVE_RULE,
+              denial
+                  .rule()
+                  .flatMap(rule -> Optional.ofNullable(denyRules.get(AclCommands.text(rule))))
+                  .flatMap(AclCommands::removing))
+          .toList();
+    }
+    if (denial.operation() == AclOperation.IDEMPOTENT_WRITE) {
+      return forProducerId(denial);
+    }
+    Stream<Suggestion> exact = suggest(Purpose.EXACT, AclCommands.allowing(denial));
+    if (denial.operation() != AclOperation.DESCRIBE) {
+      return exact.toList();
+    }
+    return switch (denial.type()) {
+      case GROUP -> Stream.concat(grant(denial, Grant.GROUP, denial.name()), exact).toList();
+      case TRANSACTIONAL_ID ->
+          Stream.concat(grant(denial, Grant.TRANSACTIONAL_ID, denial.name()), exact).toList();
+      case TOPIC -> {
+        Purpose job = job(denial);
+        yield Stream.of(
+                grant(denial, Grant.READ, denial.name()),
+                grant(denial, Grant.WRITE, denial.name()),
+                exact)
+            .flatMap(each -> each)
+            .sorted(Comparator.comparing(each -> each.purpose() != job))
+            .toList();
+      }
+      case CLUSTER, DELEGATION_TOKEN, USER -> exact.toList();
+    };
+  }
+
+  /**
+   * WRITE on any topic allows a producer id. The topic is one that the producer was denied, or else
+   * one that it may describe.
+   */
+  private List<Suggestion> forProducerId(Denial denial) {
+    List<String> denied =
+        related(denial)
+            .filter(each -> each.type() == ResourceType.TOPIC && job(each) == Purpose.PRODUCE)
+            .map(Denial::name)
+            .distinct()
+            .toList();
+    List<String> topics = denied.isEmpty() ? describable(denial) : denied;
+    List<Suggestion> all = new ArrayList<>();
+    if (topics.size() <= MAX_TOPICS) {
+      topics.stream()
+          .filter(visitor::showsTopic)
+          .flatMap(topic -> grant(denial, Grant.WRITE, topic))
+          .forEach(all::add);
+    }
+    if (denied.isEmpty() || all.isEmpty()) {
+      suggest(
+              Purpose.PRODUCE_TO_UNKNOWN,
+              AclCommands.granting(denial.principal(), Grant.WRITE, "TOPIC"))
+          .forEach(all::add);
+    }
+    return all;
+  }
+
+  /** Returns the topics that the client may describe, up to one more than are suggested. */
+  private List<String> describable(Denial denial) {
+    Rights rights = rightsOf.apply(denial.principal(), denial.host());
+    return image.topics().stream()
+        .filter(topic -> !topic.internal())
+        .map(TopicImage::name)
+        .filter(name -> rights.shows(AclOperation.DESCRIBE, ResourceType.TOPIC, name))
+        .limit(MAX_TOPICS + 1)
+        .toList();
+  }
+
+  /** Returns why the client asked for a topic; EXACT if nothing indicates a job. */
+  private Purpose job(Denial denial) {
+    return jobs.computeIfAbsent(
+        denial,
+        _ ->
+            evidence(denial)
+                .or(() -> related(denial).flatMap(each -> evidence(each).stream()).findFirst())
+                .orElseGet(() -> usualJob(denial)));
+  }
+
+  private static Optional<Purpose> evidence(Denial denial) {
+    AclOperation operation = denial.operation();
+    if (operation == AclOperation.WRITE
+        || operation == AclOperation.IDEMPOTENT_WRITE
+        || denial.type() == ResourceType.TRANSACTIONAL_ID) {
+      return Optional.of(Purpose.PRODUCE);
+    }
+    return operation == AclOperation.READ || denial.type() == ResourceType.GROUP
+        ? Optional.of(Purpose.CONSUME)
+        : Optional.empty();
+  }
+
+  private Purpose usualJob(Denial denial) {
+    Rights rights = rightsOf.apply(denial.principal(), denial.host());
+    boolean produces = rights.showsOnAny(AclOperation.WRITE, ResourceType.TOPIC);
+    boolean consumes =
+        rights.showsOnAny(AclOperation.READ, ResourceType.GROUP)
+            || rights.showsOnAny(AclOperation.READ, ResourceType.TOPIC);
+    if (produces == consumes) {
+      return Purpose.EXACT;
+    }
+    return produces ? Purpose.PRODUCE : Purpose.CONSUME;
+  }
+
+  /** Returns the denials of the same client at about the same time, the nearest first. */
+  private Stream<Denial> related(Denial denial) {
+    return byClient.getOrDefault(Client.of(denial), List.of()).stream()
+        .filter(each -> distanceMs(each, denial) <= RELATED_MS)
+        .sorted(Comparator.comparingLong(each -> distanceMs(each, denial)));
+  }
+
+  /** A client may repeat one request and not the other, so their beginnings count too. */
+  private static long distanceMs(Denial one, Denial other) {
+    return Math.min(
+        Math.abs(one.lastMs() - other.lastMs()), Math.abs(one.firstMs() - other.firstMs()));
+  }
+
+  private static Stream<Suggestion> grant(Denial denial, Grant grant, String name) {
+    Purpose purpose =
+        switch (grant) {
+          case READ, GROUP -> Purpose.CONSUME;
+          case WRITE, TRANSACTIONAL_ID -> Purpose.PRODUCE;
+        };
+    return suggest(purpose, AclCommands.granting(denial.principal(), grant, name));
+  }
+
+  private static Stream<Suggestion> suggest(Purpose purpose, Optional<String> command) {
+    return command.map(text -> new Suggestion(purpose, text)).stream();
+  }
+}

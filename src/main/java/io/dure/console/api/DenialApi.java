@@ -1,0 +1,88 @@
+package io.dure.console.api;
+
+import io.dure.base.JsonWriter;
+import io.dure.base.NodeId;
+import io.dure.console.access.AclCommands;
+import io.dure.console.access.DenialAdvice;
+import io.dure.console.access.DenialAdvice.Suggestion;
+import io.dure.console.access.VisitorRights;
+import io.dure.console.http.Answer;
+import io.dure.console.http.Query;
+import io.dure.console.login.Rights;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.PeerConsoles;
+import io.dure.rpc.ConsoleRequest.Denials;
+import io.dure.rpc.Denial;
+import io.dure.security.AclOperation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Lists the recent denials of all brokers, with commands that would allow them. Denials of
+ * resources that the visitor may not describe are only counted.
+ */
+public final class DenialApi {
+  private final NodeView nodeView;
+  private final VisitorRights rights;
+  private final BiFunction<String, String, Rights> rightsOf;
+
+  /**
+   * @param rightsOf returns the permissions of a principal at an address
+   */
+  DenialApi(NodeView nodeView, VisitorRights rights, BiFunction<String, String, Rights> rightsOf) {
+    this.nodeView = nodeView;
+    this.rights = rights;
+    this.rightsOf = rightsOf;
+  }
+
+  /** Lists the denials of all brokers. Brokers that do not respond are left out. */
+  Answer list(Query query) {
+    Map<NodeId, Denials.Response> byNode = PeerConsoles.all(nodeView, new Denials());
+    List<Denial> all = byNode.values().stream().flatMap(each -> each.denials().stream()).toList();
+    var advice = new DenialAdvice(all, nodeView.image(), rights, rightsOf);
+    var json = new JsonWriter().begin();
+    json.array(
+        "nodes", into -> byNode.forEach((node, each) -> write(into, node, each.denials(), advice)));
+    return Answer.json(json.end().toString());
+  }
+
+  private void write(JsonWriter json, NodeId node, List<Denial> denials, DenialAdvice advice) {
+    List<Denial> shown =
+        denials.stream()
+            .filter(each -> rights.shows(AclOperation.DESCRIBE, each.type(), each.name()))
+            .toList();
+    json.begin().put("node", node.value());
+    json.array(
+        "denials", into -> shown.forEach(each -> write(into, each, advice.suggestions(each))));
+    json.put("hidden", denials.size() - shown.size()).end();
+  }
+
+  private static void write(JsonWriter json, Denial denial, List<Suggestion> suggestions) {
+    begin(json, denial, suggestions.stream().findFirst().map(Suggestion::command));
+    json.array(
+        "suggestions",
+        into -> {
+          for (Suggestion each : suggestions) {
+            into.begin().put("purpose", each.purpose().name()).put("command", each.command()).end();
+          }
+        });
+    json.end();
+  }
+
+  /** Begins the object of a denial; the caller ends it. */
+  public static JsonWriter begin(JsonWriter json, Denial denial, Optional<String> command) {
+    return json.begin()
+        .put("principal", denial.principal())
+        .put("host", denial.host())
+        .put("operation", denial.operation().name())
+        .put("type", denial.type().name())
+        .put("name", denial.name())
+        .put("rule", denial.rule().map(AclCommands::text).orElse(""))
+        .put("command", command.orElse(""))
+        .put("times", denial.times())
+        .put("first", denial.firstMs())
+        .put("last", denial.lastMs());
+  }
+}

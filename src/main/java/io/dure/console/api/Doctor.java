@@ -1,0 +1,170 @@
+package io.dure.console.api;
+
+import io.dure.base.Endpoint;
+import io.dure.base.JsonWriter;
+import io.dure.base.MemoryUse;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.base.QuotaWait;
+import io.dure.console.http.Answer;
+import io.dure.console.http.Query;
+import io.dure.console.node.Events;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.PeerConsoles;
+import io.dure.doctor.Checkup;
+import io.dure.doctor.Finding;
+import io.dure.doctor.FindingTexts;
+import io.dure.doctor.Observations;
+import io.dure.doctor.Observations.Reach;
+import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.NodeStatus;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Runs the {@link Checkup} from inside this node. The observations are its image, the status of all
+ * nodes, and an attempt to connect to each address that clients are given. Findings are cached for
+ * {@value #KEPT_MS} ms.
+ */
+final class Doctor {
+  private static final long KEPT_MS = 2_000;
+  private static final int KNOCK_MS = 1_000;
+
+  private final NodeView nodeView;
+  private final Events events;
+  private List<Finding> found = List.of();
+  private long foundAtMs;
+
+  Doctor(NodeView nodeView, Events events) {
+    this.nodeView = nodeView;
+    this.events = events;
+  }
+
+  Answer answer(Query query) {
+    var json = new JsonWriter().begin();
+    json.array(
+        "findings",
+        into -> {
+          for (Finding finding : findings()) {
+            into.begin()
+                .put("code", finding.code().name())
+                .put("severity", finding.severity().name());
+            write(into, "en", FindingTexts.ENGLISH, finding);
+            write(into, "ko", FindingTexts.KOREAN, finding);
+            into.end();
+          }
+        });
+    return Answer.json(json.end().toString());
+  }
+
+  private static void write(
+      JsonWriter json, String name, FindingTexts findingTexts, Finding finding) {
+    json.object(
+        name,
+        into ->
+            into.put("what", findingTexts.what(finding))
+                .put("remedy", findingTexts.remedy(finding)));
+  }
+
+  private synchronized List<Finding> findings() {
+    long nowMs = nodeView.wallMs();
+    if (Math.abs(nowMs - foundAtMs) > KEPT_MS) {
+      found = Checkup.of(observe(nowMs));
+      foundAtMs = nodeView.wallMs();
+    }
+    return found;
+  }
+
+  private Observations observe(long nowMs) {
+    ClusterImage image = nodeView.image();
+    Map<NodeId, NodeStatus> statuses = PeerConsoles.all(nodeView, DescribeNode::new);
+    long halfWayMs = (nowMs + nodeView.wallMs()) / 2;
+    List<Observations.Broker> brokers = new ArrayList<>();
+    for (BrokerImage broker : image.brokers()) {
+      brokers.add(observe(broker, Optional.ofNullable(statuses.get(broker.node())), halfWayMs));
+    }
+    Map<Integer, List<QuotaWait>> waits = new HashMap<>();
+    Map<Integer, List<MemoryUse>> memory = new HashMap<>();
+    statuses.forEach((node, status) -> {
+      waits.put(node.value(), status.waits());
+      memory.put(node.value(), status.memory());
+    });
+    return new Observations(
+        brokers, partitions(image, nowMs), nodeView.quorum().map(Doctor::of), waits, memory, false);
+  }
+
+  private static Observations.Broker observe(
+      BrokerImage broker, Optional<NodeStatus> status, long nowMs) {
+    return new Observations.Broker(
+        broker.node().value(),
+        broker.endpoint().toString(),
+        broker.live(),
+        broker.live() ? knock(broker.endpoint()) : new Reach.NotTried(),
+        status
+            .flatMap(NodeStatus::disk)
+            .map(it ->
+                new Observations.Disk(it.path(), it.totalBytes(), it.usableBytes(), it.low())),
+        status.flatMap(NodeStatus::wallMs).map(theirs -> theirs - nowMs),
+        status.flatMap(NodeStatus::flushP99Ms).map(Math::floor),
+        status.map(NodeStatus::failedReplicas).orElse(List.of()),
+        status.map(NodeStatus::unheard),
+        status.flatMap(NodeStatus::certificateLeftMs),
+        status.filter(NodeStatus::isOpenToAll).isPresent());
+  }
+
+  private static Reach knock(Endpoint address) {
+    var target = new InetSocketAddress(address.host(), address.port());
+    if (target.isUnresolved()) {
+      return new Reach.Unresolved();
+    }
+    try (var socket = new Socket()) {
+      socket.connect(target, KNOCK_MS);
+      return new Reach.Answers();
+    } catch (IOException e) {
+      return new Reach.Silent(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private List<Observations.Partition> partitions(ClusterImage image, long nowMs) {
+    Map<PartitionId, Long> troubledSince = events.troubledSince();
+    List<Observations.Partition> partitions = new ArrayList<>();
+    for (TopicImage topic : image.topics()) {
+      boolean unflushed = nodeView.acknowledgesUnflushed(topic);
+      for (PartitionImage partition : topic.partitions()) {
+        partitions.add(
+            new Observations.Partition(
+                topic.name(),
+                partition.id().index(),
+                partition.leader().map(NodeId::value),
+                numbers(partition.replicas()),
+                numbers(ClusterApi.inSync(partition, image)),
+                partition.commitQuorum(),
+                partition.isChanging(),
+                Optional.ofNullable(troubledSince.get(partition.id())).map(since -> nowMs - since),
+                unflushed));
+      }
+    }
+    return partitions;
+  }
+
+  private static List<Integer> numbers(List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).toList();
+  }
+
+  private static Observations.Quorum of(NodeView.Quorum quorum) {
+    Map<Integer, Long> behind = new HashMap<>();
+    quorum.behind().forEach(each -> behind.put(each.node().value(), each.records()));
+    return new Observations.Quorum(
+        quorum.leader().map(NodeId::value), numbers(quorum.voters()), behind);
+  }
+}

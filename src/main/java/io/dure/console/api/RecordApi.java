@@ -1,0 +1,188 @@
+package io.dure.console.api;
+
+import io.dure.base.JsonWriter;
+import io.dure.base.NodeId;
+import io.dure.console.http.Answer;
+import io.dure.console.http.Query;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.PeerConsoles;
+import io.dure.console.records.PageOrder;
+import io.dure.console.records.RecordJson;
+import io.dure.console.records.RecordPage;
+import io.dure.console.records.RecordParameters;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.ConsoleRequest.Messages;
+import io.dure.rpc.ConsoleRequest.OneRecord;
+import io.dure.rpc.ConsoleRequest.Records;
+import io.dure.rpc.ConsoleRequest.Records.Part;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.PartitionPage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Serves the records of a topic from all its leaders: a page of records, or a single one. */
+final class RecordApi {
+  /** Most partitions on one page; of a larger topic, the first ones. */
+  static final int MAX_PARTITIONS = 1_000;
+
+  private final NodeView nodeView;
+
+  RecordApi(NodeView nodeView) {
+    this.nodeView = nodeView;
+  }
+
+  /**
+   * Returns records of all partitions, or of {@code partition}, merged by time; see {@link
+   * RecordParameters}. In the response, {@code rest} is the value of {@code at} for the next page,
+   * and {@code after} the value for records written since.
+   */
+  Answer page(Query query) {
+    return ofTopic(query, this::page);
+  }
+
+  private Answer ofTopic(Query query, BiFunction<TopicImage, Query, Answer> answer) {
+    String name = query.needed("topic");
+    return nodeView
+        .image()
+        .topic(name)
+        .map(topic -> answer.apply(topic, query))
+        .orElseGet(() -> Answer.refused(404, "there is no topic " + name));
+  }
+
+  private Answer page(TopicImage topic, Query query) {
+    int partitions = topic.partitions().size();
+    List<Part> wanted =
+        query
+            .value("partition")
+            .map(_ -> (int) query.number("partition", 0, 0, partitions - 1L))
+            .map(one -> List.of(Part.all(one)))
+            .orElseGet(() ->
+                IntStream.range(0, Math.min(partitions, MAX_PARTITIONS))
+                    .mapToObj(Part::all)
+                    .toList());
+    Records asked = RecordParameters.records(query, wanted);
+    if (asked.parts().size() > MAX_PARTITIONS) {
+      throw new Query.Wrong("'at' takes at most " + MAX_PARTITIONS + " partitions");
+    }
+    return Answer.json(write(topic, asked, ask(asked)));
+  }
+
+  private RecordPage ask(Records asked) {
+    Map<NodeId, List<Part>> byLeader = new HashMap<>();
+    for (Part part : asked.parts()) {
+      PeerConsoles.leader(nodeView, asked.topic(), part.partition())
+          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(part));
+    }
+    Map<NodeId, Records> requests = new HashMap<>();
+    byLeader.forEach((leader, parts) ->
+        requests.put(
+            leader, new Records(asked.topic(), asked.from(), asked.limit(), asked.find(), parts)));
+    List<PartitionPage> parts =
+        PeerConsoles.each(nodeView, requests).values().stream()
+            .flatMap(response -> response.parts().stream())
+            .toList();
+    return RecordPage.of(parts, PageOrder.of(asked.from()), asked.limit());
+  }
+
+  private String write(TopicImage topic, Records asked, RecordPage page) {
+    List<PartitionPage> parts = page.parts();
+    List<Part> silent =
+        asked.parts().stream()
+            .filter(part -> parts.stream().noneMatch(told -> told.partition() == part.partition()))
+            .toList();
+    Stream<Part> rest = parts.stream().filter(part -> part.leftToRead() > 0).map(Part::rest);
+    Stream<Part> after = parts.stream().map(Part::after);
+    long left = parts.stream().mapToLong(PartitionPage::leftToRead).sum();
+    var json =
+        new JsonWriter()
+            .begin()
+            .put("partitions", topic.partitions().size())
+            .put("asked", asked.parts().size())
+            .put("stored", parts.stream().mapToLong(p -> p.ends().end() - p.ends().start()).sum())
+            .put("deleted", parts.stream().mapToLong(part -> part.ends().start()).sum())
+            .put("looked", parts.stream().mapToLong(PartitionPage::size).sum() - left)
+            .put("left", left)
+            .put("rest", RecordParameters.at(Stream.concat(silent.stream(), rest).toList()))
+            .put("after", RecordParameters.at(Stream.concat(silent.stream(), after).toList()));
+    page.reachedMs(PageOrder.of(asked.from()))
+        .ifPresent(reachedMs -> json.put("reached", reachedMs));
+    Map<Boolean, List<Integer>> led =
+        silent.stream()
+            .map(Part::partition)
+            .collect(
+                Collectors.partitioningBy(partition ->
+                    PeerConsoles.leader(nodeView, topic.name(), partition).isPresent()));
+    write(json, "leaderless", led.getOrDefault(false, List.of()));
+    write(json, "silent", led.getOrDefault(true, List.of()));
+    write(
+        json,
+        "unreadable",
+        parts.stream().filter(part -> !part.whole()).map(PartitionPage::partition).toList());
+    return json.raw("records", RecordJson.array(page.records())).end().toString();
+  }
+
+  private static void write(JsonWriter json, String name, List<Integer> partitions) {
+    json.array(name, into -> partitions.forEach(into::item));
+  }
+
+  /**
+   * Returns one record: key and value from byte {@code skip} on, at most {@value
+   * RecordJson#PIECE_BYTES} bytes of each, so that a large record is loaded in pieces.
+   */
+  Answer one(Query query) {
+    return ofTopic(query, this::one);
+  }
+
+  private Answer one(TopicImage topic, Query query) {
+    OneRecord request = RecordParameters.oneRecord(query, partition(topic, query));
+    return requestLeader(request.partition(), request, "did not answer; try again in a moment")
+        .record()
+        .map(record -> Answer.json(record.json()))
+        .orElseGet(() ->
+            Answer.refused(
+                404,
+                "%s has no record with the offset %d: it was deleted or compacted away, or none was written there"
+                    .formatted(name(request.partition()), request.offset())));
+  }
+
+  /** Returns consecutive records of one partition. */
+  Answer messages(Query query) {
+    Messages request =
+        RecordParameters.messages(query, partition(TopicApi.topic(nodeView, query), query));
+    return Answer.json(
+        requestLeader(request.partition(), request, "has nothing to read there, or did not answer")
+            .json());
+  }
+
+  private static TopicPartition partition(TopicImage topic, Query query) {
+    return new TopicPartition(
+        topic.name(), (int) query.number("partition", 0, 0, topic.partitions().size() - 1L));
+  }
+
+  /**
+   * @param failure what the error says about a leader that does not respond
+   */
+  private <R> R requestLeader(TopicPartition partition, ConsoleRequest<R> request, String failure) {
+    NodeId leader =
+        PeerConsoles.leader(nodeView, partition.topic(), partition.partition())
+            .orElseThrow(() -> new ClusterClient.Refused(name(partition) + " has no leader now"));
+    return nodeView
+        .request(leader, request)
+        .orElseThrow(() ->
+            new ClusterClient.Refused(
+                "broker %d, which leads %s, %s"
+                    .formatted(leader.value(), name(partition), failure)));
+  }
+
+  private static String name(TopicPartition partition) {
+    return partition.topic() + "-" + partition.partition();
+  }
+}

@@ -1,0 +1,239 @@
+package io.dure.console.api;
+
+import io.dure.base.JsonWriter;
+import io.dure.base.NodeId;
+import io.dure.console.access.VisitorQuotas;
+import io.dure.console.access.VisitorRights;
+import io.dure.console.http.Answer;
+import io.dure.console.http.Query;
+import io.dure.console.node.ClusterClient;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.PartitionSummary;
+import io.dure.console.node.PeerConsoles;
+import io.dure.console.node.UserQuotas.Kind;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.ConsoleRequest.Replicas;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Lists, shows, creates and deletes topics, and reads and writes their records. */
+final class TopicApi {
+  private static final int TOPICS_A_PAGE = 100;
+  private static final int PARTITIONS_A_PAGE = 100;
+
+  /** About what a batch of one record has besides key and value. */
+  private static final int BATCH_OVERHEAD_BYTES = 70;
+
+  private final NodeView nodeView;
+  private final ClusterClient clusterClient;
+  private final VisitorRights rights;
+  private final VisitorQuotas quotas;
+  private final boolean mayWrite;
+
+  TopicApi(
+      NodeView nodeView,
+      ClusterClient clusterClient,
+      VisitorRights rights,
+      VisitorQuotas quotas,
+      boolean mayWrite) {
+    this.nodeView = nodeView;
+    this.clusterClient = clusterClient;
+    this.rights = rights;
+    this.quotas = quotas;
+    this.mayWrite = mayWrite;
+  }
+
+  Answer list(Query query) {
+    boolean internal = query.flag("internal");
+    String filter = query.value("filter").orElse("");
+    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
+    List<TopicImage> topics =
+        nodeView.image().topics().stream()
+            .filter(topic -> (internal || !topic.internal()) && topic.name().contains(filter))
+            .toList();
+    var json =
+        new JsonWriter()
+            .begin()
+            .put("total", topics.size())
+            .put("from", from)
+            .put("page", TOPICS_A_PAGE);
+    json.array(
+        "topics",
+        into ->
+            topics.stream().skip(from).limit(TOPICS_A_PAGE).forEach(topic -> write(into, topic)));
+    return Answer.json(json.end().toString());
+  }
+
+  private void write(JsonWriter json, TopicImage topic) {
+    PartitionSummary partitionSummary = PartitionSummary.of(nodeView.image(), List.of(topic));
+    json.begin()
+        .put("name", topic.name())
+        .put("internal", topic.internal())
+        .put("partitions", topic.partitions().size())
+        .put("replicas", topic.partitions().getFirst().replicas().size())
+        .put("offline", partitionSummary.offline())
+        .put("behind", partitionSummary.behind())
+        .put("moving", partitionSummary.moving())
+        .put("settings", topic.configs().size())
+        .end();
+  }
+
+  static TopicImage topic(NodeView nodeView, Query query) {
+    String name = query.needed("topic");
+    return nodeView
+        .image()
+        .topic(name)
+        .orElseThrow(() -> new ClusterClient.Refused("there is no topic " + name));
+  }
+
+  /** Returns what to offer for one topic. */
+  Answer rights(Query query) {
+    String name = topic(nodeView, query).name();
+    return Answer.json(
+        new JsonWriter()
+            .begin()
+            .put("read", shows(AclOperation.READ, name))
+            .put("write", mayWrite && shows(AclOperation.WRITE, name))
+            .put("delete", mayWrite && shows(AclOperation.DELETE, name))
+            .put("settings", shows(AclOperation.DESCRIBE_CONFIGS, name))
+            .end()
+            .toString());
+  }
+
+  private boolean shows(AclOperation operation, String topic) {
+    return rights.shows(operation, ResourceType.TOPIC, topic);
+  }
+
+  /**
+   * Returns one topic: its settings, and a page of its partitions with what each node reports of
+   * its replicas.
+   */
+  Answer one(Query query) {
+    TopicImage topic = topic(nodeView, query);
+    int from = (int) query.number("from", 0, 0, Integer.MAX_VALUE);
+    var json =
+        new JsonWriter()
+            .begin()
+            .put("name", topic.name())
+            .put("id", topic.id().value().toString())
+            .put("internal", topic.internal())
+            .put("total", topic.partitions().size())
+            .put("from", from)
+            .put("page", PARTITIONS_A_PAGE);
+    json.array(
+        "partitions",
+        into ->
+            topic.partitions().stream()
+                .skip(from)
+                .limit(PARTITIONS_A_PAGE)
+                .forEach(each -> write(into, each, nodeView.image())));
+    PeerConsoles.write(
+        json, "replicas", nodeView, new Replicas(topic.name(), from, PARTITIONS_A_PAGE));
+    json.array(
+        "settings",
+        into -> {
+          for (ClusterClient.Setting setting :
+              shows(AclOperation.DESCRIBE_CONFIGS, topic.name())
+                  ? clusterClient.settings(topic.name())
+                  : List.<ClusterClient.Setting>of()) {
+            into.begin()
+                .put("name", setting.name())
+                .put("value", setting.value())
+                .put("source", setting.source())
+                .put("isDefault", setting.isDefault())
+                .end();
+          }
+        });
+    return Answer.json(json.end().toString());
+  }
+
+  private static void write(JsonWriter json, PartitionImage partition, ClusterImage image) {
+    json.begin()
+        .put("p", partition.id().index())
+        .put("leader", partition.leader().map(NodeId::value).orElse(-1))
+        .put("epoch", partition.epoch())
+        .put("quorum", partition.commitQuorum());
+    ClusterApi.writeNodes(json, "replicas", partition.replicas());
+    ClusterApi.writeNodes(json, "inSync", ClusterApi.inSync(partition, image));
+    ClusterApi.writeNodes(json, "inStep", ClusterApi.inSync(partition, image)); // the older name
+    json.end();
+  }
+
+  /** Writes one record. Key and value are text, or Base64 with {@code base64=true}. */
+  Answer write(Query query) {
+    TopicImage topic = topic(nodeView, query);
+    Optional<Integer> partition =
+        query
+            .value("partition")
+            .map(_ -> (int) query.number("partition", 0, 0, topic.partitions().size() - 1L));
+    boolean base64 = query.flag("base64");
+    Optional<byte[]> key = bytes(query.value("key"), base64);
+    Optional<byte[]> value = bytes(query.given("value"), base64);
+    quotas.count(Kind.PRODUCE, BATCH_OVERHEAD_BYTES + size(key) + size(value));
+    ClusterClient.Written written = clusterClient.write(topic.name(), partition, key, value);
+    return Answer.json(
+        new JsonWriter()
+            .begin()
+            .put("partition", written.partition())
+            .put("offset", written.offset())
+            .end()
+            .toString());
+  }
+
+  private static long size(Optional<byte[]> bytes) {
+    return bytes.map(each -> each.length).orElse(0);
+  }
+
+  private static Optional<byte[]> bytes(Optional<String> text, boolean base64) {
+    try {
+      return text.map(given ->
+          base64 ? Base64.getDecoder().decode(given) : given.getBytes(StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException e) {
+      throw new Query.Wrong("not Base64: " + e.getMessage());
+    }
+  }
+
+  /** Creates a topic. Settings are sent as {@code set.NAME=VALUE}. */
+  Answer create(Query query) {
+    rights.needCreation(query.needed("topic"));
+    Map<String, String> settings = new TreeMap<>();
+    query
+        .values()
+        .forEach((name, value) -> {
+          if (name.startsWith("set.") && !value.isEmpty()) {
+            settings.put(name.substring(4), value);
+          }
+        });
+    int partitions =
+        clusterClient.createTopic(
+            query.needed("topic"),
+            (int) query.number("partitions", -1, 1, 100_000),
+            (int) query.number("replicas", -1, 1, 100),
+            settings);
+    quotas.count(Kind.PARTITIONS, partitions);
+    return done(query.needed("topic"));
+  }
+
+  /** Deletes a topic. {@code confirm} has to repeat its name. */
+  Answer delete(Query query) {
+    TopicImage topic = topic(nodeView, query);
+    if (!topic.name().equals(query.needed("confirm"))) {
+      throw new Query.Wrong("'confirm' has to be the topic's name");
+    }
+    clusterClient.deleteTopic(topic.name());
+    quotas.count(Kind.PARTITIONS, topic.partitions().size());
+    return done(topic.name());
+  }
+
+  private static Answer done(String topic) {
+    return Answer.json(new JsonWriter().begin().put("topic", topic).end().toString());
+  }
+}

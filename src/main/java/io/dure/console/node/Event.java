@@ -1,0 +1,61 @@
+package io.dure.console.node;
+
+import io.dure.base.JsonWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * An event in the cluster, derived from the committed metadata.
+ *
+ * @param id counts up from 1
+ * @param atMs when this node learned of it; milliseconds since 1970
+ * @param facts the values for the placeholders in the event's text; the pages have the texts
+ */
+public record Event(long id, long atMs, Kind kind, Map<String, String> facts) {
+  enum Kind {
+    BROKER_JOINED,
+    BROKER_AWAY,
+    BROKER_BACK,
+    BROKER_REMOVED,
+    CONTROLLER_MOVED,
+    LEADER_DIED,
+    LEADER_HOME,
+    LEADER_MOVED,
+    LEADER_MISSING,
+    LEADER_FOUND,
+    COPY_BEHIND,
+    COPY_IN_STEP,
+    MOVE_BEGUN,
+    MOVE_DONE,
+    TOPIC_CREATED,
+    TOPIC_DELETED,
+    TOPIC_SET
+  }
+
+  public Event {
+    facts = Map.copyOf(facts);
+  }
+
+  /** The names of the topics that the event tells. */
+  public List<String> topics() {
+    String partitions = facts.getOrDefault("partitions", "");
+    return Stream.concat(
+            Stream.ofNullable(facts.get("topic")),
+            Stream.of(partitions.split(", ", -1))
+                .filter(each -> !each.isEmpty())
+                .map(Event::topicOf))
+        .distinct()
+        .toList();
+  }
+
+  /** The topic of a partition by its name, such as orders-3. */
+  public static String topicOf(String partition) {
+    return partition.substring(0, Math.max(0, partition.lastIndexOf('-')));
+  }
+
+  public void write(JsonWriter json) {
+    json.begin().put("id", id).put("at", atMs).put("kind", kind.name());
+    json.object("facts", into -> facts.forEach(into::put)).end();
+  }
+}

@@ -1,0 +1,170 @@
+package io.dure.console.node;
+
+import io.dure.base.NodeId;
+import io.dure.rpc.ConsoleRequest.Backlog;
+import io.dure.rpc.ConsoleRequest.Backlogs;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Computes the lag of groups: in records, and in seconds since the oldest unread record was
+ * written. Asks coordinators and leaders, and caches each group's result for a few seconds.
+ * Thread-safe.
+ */
+public final class GroupLag {
+  private static final long KEPT_MS = 4_000;
+  private static final int MAX_KEPT = 500;
+
+  /** Most partitions in one request to a leader. */
+  private static final int ASKED_AT_ONCE = 200;
+
+  private final NodeView nodeView;
+  private final ClusterClient clusterClient;
+  private final Cache<Lag> lags = new Cache<>();
+  private final Cache<Uncommitted> uncommitted = new Cache<>();
+
+  private record Kept<T>(long atMs, List<T> values) {}
+
+  /** Recent results by group. */
+  private static final class Cache<T> {
+    private final Map<String, Kept<T>> kept =
+        new LinkedHashMap<>() {
+          @Override
+          protected boolean removeEldestEntry(Map.Entry<String, Kept<T>> eldest) {
+            return size() > MAX_KEPT;
+          }
+        };
+
+    List<T> get(String group, long nowMs, Supplier<List<T>> load) {
+      synchronized (kept) {
+        Kept<T> known = kept.get(group);
+        if (known != null && Math.abs(nowMs - known.atMs()) < KEPT_MS) {
+          return known.values();
+        }
+      }
+      List<T> values = load.get();
+      synchronized (kept) {
+        kept.put(group, new Kept<>(nowMs, values));
+      }
+      return values;
+    }
+  }
+
+  public GroupLag(NodeView nodeView, ClusterClient clusterClient) {
+    this.nodeView = nodeView;
+    this.clusterClient = clusterClient;
+  }
+
+  /**
+   * The lag on one partition.
+   *
+   * @param end the offset after the last committed record; -1 if the leader did not answer
+   * @param seconds age of the oldest unread record; 0 if there is none, -1 if unknown
+   */
+  public record Lag(String topic, int partition, long committed, long end, double seconds) {
+    /** The number of unread records; -1 if unknown. */
+    public long records() {
+      return end < 0 ? -1 : Math.max(0, end - committed);
+    }
+  }
+
+  /**
+   * A partition that is assigned to a member and has no committed offset, so that its lag is not
+   * known.
+   *
+   * @param end as in {@link Lag}
+   */
+  public record Uncommitted(String topic, int partition, long end) {}
+
+  /** Returns the lag on each partition for which the group has committed an offset. */
+  public List<Lag> of(ClusterClient.Group group) {
+    long nowMs = nodeView.wallMs();
+    return lags.get(group.id(), nowMs, () -> measure(clusterClient.committed(group), nowMs));
+  }
+
+  /** Returns the group's other partitions, ordered by topic and number. */
+  public List<Uncommitted> uncommitted(ClusterClient.Group group) {
+    long nowMs = nodeView.wallMs();
+    Set<TopicPartition> committed =
+        of(group).stream()
+            .map(each -> new TopicPartition(each.topic(), each.partition()))
+            .collect(Collectors.toSet());
+    return uncommitted.get(group.id(), nowMs, () -> assigned(group, committed, nowMs)).stream()
+        .filter(each -> !committed.contains(new TopicPartition(each.topic(), each.partition())))
+        .toList();
+  }
+
+  private List<Uncommitted> assigned(
+      ClusterClient.Group group, Set<TopicPartition> except, long nowMs) {
+    List<ClusterClient.Committed> ends =
+        clusterClient.members(group).stream()
+            .flatMap(member -> member.partitions().entrySet().stream())
+            .flatMap(topic ->
+                topic.getValue().stream()
+                    // Beyond the end, the leader reports the end and reads no record.
+                    .map(index ->
+                        new ClusterClient.Committed(topic.getKey(), index, Long.MAX_VALUE)))
+            .filter(each ->
+                exists(each)
+                    && !except.contains(new TopicPartition(each.topic(), each.partition())))
+            .distinct()
+            .toList();
+    return measure(ends, nowMs).stream()
+        .map(each -> new Uncommitted(each.topic(), each.partition(), each.end()))
+        .sorted(Comparator.comparing(Uncommitted::topic).thenComparingInt(Uncommitted::partition))
+        .toList();
+  }
+
+  /** Clients write the assignments of classic groups, which may name anything. */
+  private boolean exists(ClusterClient.Committed each) {
+    return nodeView
+        .image()
+        .topic(each.topic())
+        .filter(topic -> each.partition() >= 0 && each.partition() < topic.partitions().size())
+        .isPresent();
+  }
+
+  private List<Lag> measure(List<ClusterClient.Committed> committed, long nowMs) {
+    Map<NodeId, List<ClusterClient.Committed>> byLeader = new LinkedHashMap<>();
+    for (ClusterClient.Committed each : committed) {
+      PeerConsoles.leader(nodeView, each.topic(), each.partition())
+          .ifPresent(leader -> byLeader.computeIfAbsent(leader, _ -> new ArrayList<>()).add(each));
+    }
+    Map<TopicPartition, Backlog> backlogs = new HashMap<>();
+    byLeader.forEach((leader, all) -> {
+      for (int i = 0; i < all.size(); i += ASKED_AT_ONCE) {
+        Map<TopicPartition, Long> offsets = new LinkedHashMap<>();
+        all.subList(i, Math.min(all.size(), i + ASKED_AT_ONCE))
+            .forEach(each ->
+                offsets.put(new TopicPartition(each.topic(), each.partition()), each.offset()));
+        nodeView
+            .request(leader, new Backlogs(offsets))
+            .ifPresent(response -> backlogs.putAll(response.backlogs()));
+      }
+    });
+    return committed.stream().map(each -> lag(each, backlogs, nowMs)).toList();
+  }
+
+  private static Lag lag(
+      ClusterClient.Committed each, Map<TopicPartition, Backlog> backlogs, long nowMs) {
+    var found =
+        Optional.ofNullable(backlogs.get(new TopicPartition(each.topic(), each.partition())));
+    long end = found.map(Backlog::end).orElse(-1L);
+    double seconds = -1;
+    if (found.isPresent() && end <= each.offset()) {
+      seconds = 0;
+    } else if (found.isPresent() && found.get().oldestMs() >= 0) {
+      seconds = Math.max(0, nowMs - found.get().oldestMs()) / 1e3;
+    }
+    return new Lag(each.topic(), each.partition(), each.offset(), end, seconds);
+  }
+}

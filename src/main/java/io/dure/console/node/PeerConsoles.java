@@ -1,0 +1,75 @@
+package io.dure.console.node;
+
+import io.dure.base.JsonWriter;
+import io.dure.base.NodeId;
+import io.dure.metadata.BrokerImage;
+import io.dure.rpc.ConsoleRequest;
+import io.dure.rpc.ConsoleRequest.Rendered;
+import io.dure.rpc.TypedRequest;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Sends requests to several nodes in parallel. Nodes without a response in time are omitted. */
+public final class PeerConsoles {
+  private PeerConsoles() {}
+
+  /** Sends a request to all live nodes. Blocks. */
+  public static <R> SortedMap<NodeId, R> all(NodeView nodeView, TypedRequest<R> request) {
+    return all(nodeView, _ -> request);
+  }
+
+  /** As {@link #all(NodeView, TypedRequest)}, for a request that names its node. */
+  public static <R> SortedMap<NodeId, R> all(
+      NodeView nodeView, Function<NodeId, TypedRequest<R>> request) {
+    return each(
+        nodeView,
+        nodeView.image().brokers().stream()
+            .filter(BrokerImage::live)
+            .map(BrokerImage::node)
+            .collect(Collectors.toMap(node -> node, request)));
+  }
+
+  /** Sends each node its own request. Blocks. */
+  public static <R> SortedMap<NodeId, R> each(
+      NodeView nodeView, Map<NodeId, ? extends TypedRequest<R>> requests) {
+    Map<NodeId, Future<Optional<R>>> tasks = new TreeMap<>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      requests.forEach((node, request) ->
+          tasks.put(node, threads.submit(() -> nodeView.request(node, request))));
+    }
+    SortedMap<NodeId, R> responses = new TreeMap<>();
+    tasks.forEach((node, task) -> {
+      if (task.state() == Future.State.FAILED) {
+        throw new IllegalStateException("a request to " + node + " failed", task.exceptionNow());
+      }
+      task.resultNow().ifPresent(response -> responses.put(node, response));
+    });
+    return responses;
+  }
+
+  /** Writes the array {@code nodes}, with the response of each live node under {@code name}. */
+  public static void write(
+      JsonWriter json, String name, NodeView nodeView, ConsoleRequest<Rendered> request) {
+    json.array(
+        "nodes",
+        into ->
+            all(nodeView, request)
+                .forEach((node, response) ->
+                    into.begin().put("node", node.value()).raw(name, response.json()).end()));
+  }
+
+  /** Returns the leader of a partition; empty if there is none, or no such partition. */
+  public static Optional<NodeId> leader(NodeView nodeView, String topic, int partition) {
+    return nodeView
+        .image()
+        .topic(topic)
+        .filter(found -> partition >= 0 && partition < found.partitions().size())
+        .flatMap(found -> found.partitions().get(partition).leader());
+  }
+}

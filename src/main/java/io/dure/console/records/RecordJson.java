@@ -1,0 +1,117 @@
+package io.dure.console.records;
+
+import io.dure.base.JsonWriter;
+import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.console.records.LocalRecordReader.Header;
+import io.dure.rpc.PartitionPage.Found;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Writes a record as JSON. Bytes are Base64: the browser decides whether they are text. Sizes are
+ * the full ones, -1 for null.
+ */
+public final class RecordJson {
+  private static final int EXCERPT_BYTES = 1 << 10;
+  private static final int HEADERS = 8;
+  private static final int HEADER_BYTES = 128;
+
+  /** How many bytes are shown before a match in a truncated value. */
+  private static final int BEFORE_FOUND_BYTES = 200;
+
+  /** Most bytes of the key, and of the value, in one answer. */
+  public static final int PIECE_BYTES = 1 << 20;
+
+  private static final int WHOLE_HEADER_BYTES = 64 << 10;
+
+  private static final int MESSAGE_BYTES = 16 << 10;
+
+  private RecordJson() {}
+
+  public static String array(List<Found> records) {
+    return records.stream().map(Found::json).collect(Collectors.joining(",", "[", "]"));
+  }
+
+  /** Writes a record for {@code /api/messages}, without headers. */
+  static String message(Entry entry) {
+    var json = new JsonWriter().begin();
+    json.put("offset", entry.offset()).put("time", entry.timestampMs());
+    put(json, "key", entry.key(), 0, MESSAGE_BYTES);
+    put(json, "value", entry.value(), 0, MESSAGE_BYTES);
+    return json.end().toString();
+  }
+
+  /**
+   * Writes a record for a list, with long fields truncated.
+   *
+   * @param foundAt position of the match in the value; -1 if there is none
+   */
+  static String excerpt(int partition, Entry entry, int foundAt) {
+    var json = begin(partition, entry);
+    int valueSize = size(entry.value());
+    int valueFrom = foundAt + BEFORE_FOUND_BYTES < EXCERPT_BYTES ? 0 : foundAt - BEFORE_FOUND_BYTES;
+    put(json, "key", entry.key(), 0, EXCERPT_BYTES);
+    put(json, "value", entry.value(), valueFrom, EXCERPT_BYTES);
+    if (valueSize > 0 && valueFrom > 0) {
+      json.put("valueFrom", valueFrom);
+    }
+    json.put("headerCount", entry.headers().size());
+    headers(json, entry.headers().stream().limit(HEADERS).toList(), HEADER_BYTES);
+    return json.end().toString();
+  }
+
+  /** Writes a single record, with up to 1 MiB of key and value from byte {@code from} on. */
+  static String piece(int partition, Entry entry, int from) {
+    var json = begin(partition, entry);
+    put(json, "key", entry.key(), from, PIECE_BYTES);
+    put(json, "value", entry.value(), from, PIECE_BYTES);
+    headers(json, from == 0 ? entry.headers() : List.of(), WHOLE_HEADER_BYTES);
+    return json.end().toString();
+  }
+
+  private static JsonWriter begin(int partition, Entry entry) {
+    return new JsonWriter()
+        .begin()
+        .put("partition", partition)
+        .put("offset", entry.offset())
+        .put("time", entry.timestampMs())
+        .put(
+            "readCommitted",
+            switch (entry.visible()) {
+              case YES -> "yes";
+              case ABORTED -> "aborted";
+              case WAITING -> "waiting";
+            });
+  }
+
+  private static void headers(JsonWriter json, List<Header> headers, int most) {
+    json.array(
+        "headers",
+        into -> {
+          for (Header header : headers) {
+            into.begin().put("key", header.key());
+            put(into, "value", header.value(), 0, most);
+            into.end();
+          }
+        });
+  }
+
+  private static int size(Optional<ByteBuffer> bytes) {
+    return bytes.map(ByteBuffer::remaining).orElse(-1);
+  }
+
+  private static void put(
+      JsonWriter json, String name, Optional<ByteBuffer> bytes, int from, int most) {
+    json.put(name + "Size", size(bytes));
+    if (bytes.isPresent()) {
+      ByteBuffer all = bytes.get();
+      int start = Math.min(from, all.remaining());
+      var part = new byte[Math.min(most, all.remaining() - start)];
+      all.get(all.position() + start, part);
+      json.put(name, Base64.getEncoder().encodeToString(part));
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.dure.console.records;
+
+import io.dure.console.http.Query;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.ConsoleRequest.Messages;
+import io.dure.rpc.ConsoleRequest.OneRecord;
+import io.dure.rpc.ConsoleRequest.Records;
+import io.dure.rpc.ConsoleRequest.Records.Part;
+import io.dure.rpc.ConsoleRequest.TopicPartition;
+import io.dure.rpc.PartitionPage.Stretch;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The parameters of an HTTP request for records:
+ *
+ * <pre>
+ *   topic=NAME
+ *   from=latest|earliest|offset:N|time:MS   latest: newest first, else oldest first
+ *   limit=N                                 most records
+ *   find=TEXT                               only records with this text in key, value or headers
+ *   at=PARTITION[:FROM:TO:REACHED],…        the partitions; with a range if an earlier response
+ *                                           named the rest of it, or what was written since
+ * </pre>
+ *
+ * <p>Parsing throws {@link Query.Wrong} for an invalid value.
+ */
+public final class RecordParameters {
+  private static final int MAX_RECORDS = 500;
+  private static final int MAX_MESSAGES = 200;
+  private static final int MAX_FIND = 1_000;
+
+  private RecordParameters() {}
+
+  /**
+   * Parses a request for a page of records.
+   *
+   * @param otherwise the partitions to read if the query names none
+   */
+  public static Records records(Query query, List<Part> otherwise) {
+    String find = query.value("find").orElse("");
+    if (find.length() > MAX_FIND) {
+      throw new Query.Wrong("'find' takes a text of at most " + MAX_FIND + " letters");
+    }
+    From from = from(query);
+    return new Records(
+        query.needed("topic"),
+        from,
+        (int) query.number("limit", 50, 1, MAX_RECORDS),
+        find,
+        query
+            .value("at")
+            .map(at -> Arrays.stream(at.split(",", -1)).map(RecordParameters::part).toList())
+            .orElse(otherwise));
+  }
+
+  public static Messages messages(Query query, TopicPartition partition) {
+    return new Messages(partition, from(query), (int) query.number("limit", 50, 1, MAX_MESSAGES));
+  }
+
+  public static OneRecord oneRecord(Query query, TopicPartition partition) {
+    return new OneRecord(
+        partition,
+        query.number("offset", 0, 0, Long.MAX_VALUE - 1),
+        (int) query.number("skip", 0, 0, Integer.MAX_VALUE));
+  }
+
+  private static From from(Query query) {
+    String from = query.value("from").orElse("latest");
+    try {
+      if (from.equals("earliest")) {
+        return new From.Earliest();
+      } else if (from.equals("latest")) {
+        return new From.Latest();
+      } else if (from.startsWith("offset:")) {
+        return new From.Offset(Long.parseLong(from.substring(7)));
+      } else if (from.startsWith("time:")) {
+        return new From.Time(Long.parseLong(from.substring(5)));
+      }
+    } catch (NumberFormatException e) {
+      // Reported below.
+    }
+    throw new Query.Wrong("'from' takes earliest, latest, offset:N or time:MILLISECONDS");
+  }
+
+  private static Part part(String text) {
+    String[] words = text.split(":", -1);
+    try {
+      int partition = Integer.parseInt(words[0]);
+      if (words.length == 1) {
+        return Part.all(partition);
+      } else if (words.length == 4) {
+        long to = words[2].isEmpty() ? Part.OPEN : Long.parseLong(words[2]);
+        return new Part(
+            partition,
+            Optional.of(new Stretch(Long.parseLong(words[1]), to)),
+            Long.parseLong(words[3]));
+      }
+    } catch (NumberFormatException e) {
+      // Reported below.
+    }
+    throw new Query.Wrong("'at' takes PARTITION or PARTITION:FROM:TO:REACHED, not " + text);
+  }
+
+  /** Formats parts as a value of {@code at}. */
+  public static String at(List<Part> parts) {
+    return parts.stream().map(RecordParameters::text).collect(Collectors.joining(","));
+  }
+
+  private static String text(Part part) {
+    if (part.left().isEmpty()) {
+      return String.valueOf(part.partition());
+    }
+    Stretch left = part.left().get();
+    String to = left.to() == Part.OPEN ? "" : String.valueOf(left.to());
+    return part.partition() + ":" + left.from() + ":" + to + ":" + part.reachedMs();
+  }
+}

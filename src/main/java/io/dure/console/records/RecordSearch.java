@@ -1,0 +1,225 @@
+package io.dure.console.records;
+
+import io.dure.base.JsonWriter;
+import io.dure.base.PartitionId;
+import io.dure.base.TopicId;
+import io.dure.console.records.LocalRecordReader.Entry;
+import io.dure.console.records.LocalRecordReader.Look;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.ConsoleRequest.Messages;
+import io.dure.rpc.ConsoleRequest.OneRecord;
+import io.dure.rpc.ConsoleRequest.Records;
+import io.dure.rpc.ConsoleRequest.Records.Part;
+import io.dure.rpc.ConsoleRequest.Rendered;
+import io.dure.rpc.PartitionPage;
+import io.dure.rpc.PartitionPage.Ends;
+import io.dure.rpc.PartitionPage.Found;
+import io.dure.rpc.PartitionPage.Stretch;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Reads the partitions that this node leads for a page of records: the first ones by time over all
+ * partitions, or the first ones that contain a text.
+ *
+ * <p>Each answer has limits for time, bytes and records, and says where to continue. Only one
+ * search for a text runs at a time, so all consoles together use at most one of the node's
+ * processors. Thread-safe; blocks.
+ */
+public final class RecordSearch {
+  // The asking console waits 2 s, and the last read may take 0.8 s.
+  private static final long READING_MS = 500;
+  private static final long SEARCHING_MS = 250;
+  private static final long TURN_WITHIN_MS = 700;
+
+  private static final long MOST_BYTES = 32L << 20;
+  private static final long MESSAGES_BYTES = 8L << 20;
+
+  private final LocalRecordReader localRecordReader;
+  private final Semaphore turns = new Semaphore(1, true);
+
+  public RecordSearch(LocalRecordReader localRecordReader) {
+    this.localRecordReader = localRecordReader;
+  }
+
+  /** Returns this node's share of a page; empty if the thread is interrupted. */
+  public Optional<Records.Response> page(TopicId topic, Records query) {
+    if (query.find().isEmpty()) {
+      return Optional.of(new Round(topic, query, READING_MS).answer(true));
+    }
+    boolean mine = false;
+    try {
+      mine = turns.tryAcquire(TURN_WITHIN_MS, TimeUnit.MILLISECONDS);
+      return Optional.of(new Round(topic, query, SEARCHING_MS).answer(mine));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    } finally {
+      if (mine) {
+        turns.release();
+      }
+    }
+  }
+
+  /** Returns one record; empty if this node does not lead the partition. */
+  public Optional<OneRecord.Response> one(PartitionId partition, OneRecord request) {
+    long offset = request.offset();
+    return localRecordReader
+        .ends(partition)
+        .map(ends -> {
+          var found = new ArrayList<Rendered>(1);
+          if (offset >= ends.start() && offset < ends.end()) {
+            localRecordReader.look(
+                partition,
+                new Stretch(offset, offset + 1),
+                false,
+                1,
+                entry ->
+                    found.add(
+                        new Rendered(RecordJson.piece(partition.index(), entry, request.skip()))));
+          }
+          return new OneRecord.Response(found.stream().findFirst());
+        });
+  }
+
+  /** Returns consecutive records; empty if this node does not lead the partition. */
+  public Optional<Rendered> messages(PartitionId partition, Messages request) {
+    return localRecordReader
+        .ends(partition)
+        .flatMap(ends ->
+            (request.from() instanceof From.Latest
+                    ? Optional.of(Math.max(ends.start(), ends.end() - request.limit()))
+                    : localRecordReader.first(partition, request.from()))
+                .map(from -> messages(partition, ends, from, request.limit())));
+  }
+
+  private Rendered messages(PartitionId partition, Ends ends, long from, int limit) {
+    List<Found> found = new ArrayList<>();
+    Consumer<Entry> keep =
+        entry -> {
+          if (found.size() < limit) {
+            found.add(new Found(entry.offset(), entry.timestampMs(), RecordJson.message(entry)));
+          }
+        };
+    long next = Math.min(from, ends.end());
+    long bytes = 0;
+    while (found.size() < limit && next < ends.end() && bytes < MESSAGES_BYTES) {
+      var left = new Stretch(next, ends.end());
+      if (!(localRecordReader.look(partition, left, false, limit - found.size(), keep)
+          instanceof Look.Seen seen)) {
+        break;
+      }
+      bytes += seen.bytes();
+      next = found.size() < limit ? seen.stretch().to() : found.getLast().offset() + 1;
+    }
+    var json = new JsonWriter().begin().put("start", ends.start()).put("end", ends.end());
+    return new Rendered(
+        json.put("next", next).raw("messages", RecordJson.array(found)).end().toString());
+  }
+
+  /** The state of one answer. */
+  private final class Round {
+    private final TopicId topic;
+    private final Records query;
+    private final PageOrder order;
+    private final long untilNs;
+
+    /** The ranks of the records found for the page so far, the largest on top. */
+    private final PriorityQueue<Long> ranks = new PriorityQueue<>(Comparator.reverseOrder());
+
+    Round(TopicId topic, Records query, long withinMs) {
+      this.topic = topic;
+      this.query = query;
+      this.order = PageOrder.of(query.from());
+      this.untilNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(withinMs);
+    }
+
+    /**
+     * @param mayRead false while another search runs: then nothing is read, and the whole range is
+     *     left for the next request
+     */
+    Records.Response answer(boolean mayRead) {
+      List<PartitionReader> readers = open();
+      if (mayRead) {
+        read(readers);
+      }
+      List<PartitionPage> parts =
+          readers.stream().map(PartitionReader::part).flatMap(Optional::stream).toList();
+      return new Records.Response(RecordPage.of(parts, order, query.limit()).parts());
+    }
+
+    private boolean hasTime() {
+      return System.nanoTime() < untilNs;
+    }
+
+    /** Opens all partitions in parallel, as each waits for its event loop. */
+    private List<PartitionReader> open() {
+      List<Future<Optional<PartitionReader>>> opened;
+      try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        opened = query.parts().stream().map(part -> threads.submit(() -> open(part))).toList();
+      }
+      return opened.stream().map(Future::resultNow).flatMap(Optional::stream).toList();
+    }
+
+    private Optional<PartitionReader> open(Part part) {
+      var partition = new PartitionId(topic, part.partition());
+      return localRecordReader
+          .ends(partition)
+          .flatMap(ends ->
+              left(partition, part, ends)
+                  .map(left ->
+                      new PartitionReader(
+                          localRecordReader, partition, ends, query, left, part.reachedMs())));
+    }
+
+    private Optional<Stretch> left(PartitionId partition, Part part, Ends ends) {
+      if (part.left().isPresent()) {
+        long from = Math.clamp(part.left().get().from(), ends.start(), ends.end());
+        return Optional.of(new Stretch(from, Math.clamp(part.left().get().to(), from, ends.end())));
+      }
+      return order == PageOrder.NEWEST_FIRST
+          ? Optional.of(new Stretch(ends.start(), ends.end()))
+          : localRecordReader
+              .first(partition, query.from())
+              .map(from -> new Stretch(Math.min(from, ends.end()), ends.end()));
+    }
+
+    /**
+     * Reads until the page is complete or a limit is reached. The first read is always made, so
+     * that every answer makes progress.
+     */
+    private void read(List<PartitionReader> readers) {
+      long bytes = 0;
+      Optional<PartitionReader> next = next(readers);
+      while (next.isPresent()) {
+        int known = next.get().found().size();
+        bytes += next.get().look();
+        next.get().found().stream().skip(known).forEach(this::count);
+        next = bytes < MOST_BYTES && hasTime() ? next(readers) : Optional.empty();
+      }
+    }
+
+    private void count(Found found) {
+      ranks.add(order.rank(found.timestampMs()));
+      if (ranks.size() > query.limit()) {
+        ranks.remove();
+      }
+    }
+
+    /** Returns the partition that may have the next record of the page. */
+    private Optional<PartitionReader> next(List<PartitionReader> readers) {
+      long last = ranks.size() < query.limit() ? Long.MAX_VALUE : ranks.element();
+      return readers.stream()
+          .filter(reader -> reader.hasMore() && reader.rank() < last)
+          .min(Comparator.comparingLong(PartitionReader::rank));
+    }
+  }
+}

@@ -1,0 +1,381 @@
+package io.dure.server.console;
+
+import io.dure.base.Clock;
+import io.dure.base.Latencies;
+import io.dure.base.MemoryUse;
+import io.dure.base.NodeId;
+import io.dure.broker.ApiHandlers;
+import io.dure.broker.security.DeniedOperation;
+import io.dure.broker.telemetry.ClientMetric;
+import io.dure.broker.telemetry.ClientReport;
+import io.dure.console.node.NodeMetrics;
+import io.dure.console.node.NodeView;
+import io.dure.console.node.UserQuotas;
+import io.dure.metadata.BrokerImage;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.TopicImage;
+import io.dure.net.PeerLinks;
+import io.dure.net.RequestMetrics;
+import io.dure.net.SocketLoop;
+import io.dure.net.tls.Tls;
+import io.dure.rpc.Denial;
+import io.dure.rpc.TypedRequest;
+import io.dure.runtime.Node;
+import io.dure.runtime.loop.EventLoop;
+import io.dure.runtime.loop.Flusher;
+import io.dure.runtime.metadata.MetadataStatus;
+import io.dure.runtime.partition.api.PartitionMetrics;
+import io.dure.security.Acl;
+import io.dure.security.Decision;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The state of this broker for its console. Works from the start of the process, when there is no
+ * {@link Node} yet. Safe for all threads.
+ */
+public final class InProcessNodeView implements NodeView {
+  private final NodeId self;
+  private final Supplier<Optional<Node>> node;
+  private final Supplier<Optional<ApiHandlers>> handlers;
+  private final List<EventLoop> loops;
+  private final List<SocketLoop> socketLoops;
+  private final Flusher flusher;
+  private final PeerLinks peers;
+  private final ConsoleRpcClient consoleRpc;
+  private final File folder;
+  private final Optional<Tls> tls;
+  private final Clock clock;
+
+  // The last values that the event loops returned. If a loop does not answer in time they are used
+  // again: a counter that fell to zero would look like a restart.
+  private final Map<EventLoop, RequestMetrics> lastTraffic = new ConcurrentHashMap<>();
+  private volatile PartitionMetrics lastPartitions = PartitionMetrics.none();
+
+  public InProcessNodeView(
+      NodeId self,
+      Supplier<Optional<Node>> node,
+      Supplier<Optional<ApiHandlers>> handlers,
+      List<EventLoop> loops,
+      List<SocketLoop> socketLoops,
+      Flusher flusher,
+      PeerLinks peers,
+      ConsoleRpcClient consoleRpc,
+      File folder,
+      Optional<Tls> tls,
+      Clock clock) {
+    this.tls = tls;
+    this.self = self;
+    this.node = node;
+    this.handlers = handlers;
+    this.loops = loops;
+    this.socketLoops = socketLoops;
+    this.flusher = flusher;
+    this.peers = peers;
+    this.consoleRpc = consoleRpc;
+    this.folder = folder;
+    this.clock = clock;
+  }
+
+  @Override
+  public NodeId self() {
+    return self;
+  }
+
+  @Override
+  public ClusterImage image() {
+    return node.get().map(Node::image).orElse(ClusterImage.EMPTY);
+  }
+
+  @Override
+  public List<String> waitsFor() {
+    Optional<Node> here = node.get();
+    if (here.isEmpty()) {
+      return List.of("the members named in --cluster or --join have not all been heard yet");
+    }
+    List<String> missing = new ArrayList<>();
+    MetadataStatus status = here.get().metadata();
+    if (leaderInReach(here.get()).isEmpty()) {
+      missing.add(
+          "no leader of the metadata log is in reach; a majority of nodes %s is needed for one"
+              .formatted(numbers(status.voters())));
+      long reachable = status.voters().stream().filter(here.get()::reachable).count();
+      if (reachable > status.voters().size() / 2 && reachable < status.voters().size()) {
+        missing.add(
+            "a majority is reachable; after an unclean stop it waits up to"
+                + " unclean.restart.wait.ms for another node");
+      }
+    }
+    if (!here.get().isServing()) {
+      missing.add("this node is not registered with the controller yet");
+    }
+    long applied = here.get().image().endOffset();
+    if (status.highWatermark() > applied) {
+      missing.add(
+          "%d committed metadata records are not applied yet"
+              .formatted(status.highWatermark() - applied));
+    }
+    long assignedReplicas = assignedReplicas(here.get().image());
+    // An event loop that does not answer in time says nothing about its replicas.
+    askPartitions(here.get())
+        .map(numbers -> numbers.replicas() + failures().size())
+        .filter(held -> held < assignedReplicas)
+        .ifPresent(held ->
+            missing.add("%d of %d replicas are open yet".formatted(held, assignedReplicas)));
+    return missing;
+  }
+
+  private static List<Integer> numbers(List<NodeId> nodes) {
+    return nodes.stream().map(NodeId::value).toList();
+  }
+
+  private long assignedReplicas(ClusterImage image) {
+    return image.topics().stream()
+        .map(TopicImage::partitions)
+        .flatMap(List::stream)
+        .filter(partition -> partition.hasMember(self))
+        .count();
+  }
+
+  @Override
+  public Optional<Quorum> quorum() {
+    return node.get().map(here -> quorum(here.metadata(), leaderInReach(here)));
+  }
+
+  /**
+   * The leader of the metadata log, if this broker is connected to it. A follower keeps the last
+   * leader until there is another, also if that one is dead.
+   */
+  private static Optional<NodeId> leaderInReach(Node here) {
+    return here.metadata().leader().filter(here::reachable);
+  }
+
+  private static Quorum quorum(MetadataStatus status, Optional<NodeId> leader) {
+    List<Behind> behind = new ArrayList<>();
+    status
+        .acknowledged()
+        .forEach(
+            (node, copy) -> behind.add(new Behind(node, Math.max(0, status.end() - copy.end()))));
+    return new Quorum(
+        leader,
+        status.epoch(),
+        status.controllerHere(),
+        status.highWatermark(),
+        status.voters(),
+        behind);
+  }
+
+  @Override
+  public boolean reachable(NodeId other) {
+    return node.get().filter(here -> here.reachable(other)).isPresent();
+  }
+
+  @Override
+  public boolean acknowledgesUnflushed(TopicImage topic) {
+    return node.get().filter(it -> it.acknowledgesUnflushed(topic)).isPresent();
+  }
+
+  @Override
+  public List<MemoryUse> memory() {
+    return node.get().map(here -> here.memory().shares()).orElse(List.of());
+  }
+
+  @Override
+  public NodeMetrics reading() {
+    RequestMetrics requestMetrics = RequestMetrics.none();
+    int tasks = 0;
+    for (int i = 0; i < loops.size(); i++) {
+      EventLoop loop = loops.get(i);
+      SocketLoop sockets = socketLoops.get(i);
+      tasks += loop.posted();
+      LoopQuery.<RequestMetrics>ask(done ->
+              loop.execute(() -> {
+                RequestMetrics copy = RequestMetrics.none();
+                copy.add(sockets.traffic());
+                done.accept(copy);
+              }))
+          .ifPresent(answer -> lastTraffic.put(loop, answer));
+      Optional.ofNullable(lastTraffic.get(loop)).ifPresent(requestMetrics::add);
+    }
+    PartitionMetrics partitions = partitions();
+    return new NodeMetrics(
+        byName(requestMetrics),
+        requestMetrics.inBytes(),
+        requestMetrics.outBytes(),
+        requestMetrics.connections(),
+        partitions.replicas(),
+        partitions.records(),
+        partitions.bytes(),
+        partitions.refused(),
+        partitions.readBytes(),
+        new NodeMetrics.Scrub(
+            partitions.scrub().readBytes(),
+            partitions.scrub().damages(),
+            partitions.scrub().mended()),
+        partitions.commits(),
+        flusher.took(),
+        flusher.waiting(),
+        tasks,
+        peerBytes());
+  }
+
+  private static Map<String, Latencies> byName(RequestMetrics requestMetrics) {
+    Map<String, Latencies> byName = new LinkedHashMap<>();
+    requestMetrics.requests().forEach((kind, latencies) -> byName.put(kind.label(), latencies));
+    return byName;
+  }
+
+  private PartitionMetrics partitions() {
+    node.get()
+        .flatMap(InProcessNodeView::askPartitions)
+        .ifPresent(answer -> lastPartitions = answer);
+    return lastPartitions;
+  }
+
+  private static Optional<PartitionMetrics> askPartitions(Node here) {
+    return LoopQuery.ask(done -> here.numbers(Runnable::run, done));
+  }
+
+  private long peerBytes() {
+    long bytes = 0;
+    for (BrokerImage broker : image().brokers()) {
+      bytes += peers.waitingBytes(broker.node());
+    }
+    return bytes;
+  }
+
+  @Override
+  public List<Copy> copies() {
+    return node
+        .get()
+        .flatMap(here ->
+            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Copy>>ask(
+                done -> here.partitions().copies(Runnable::run, done)))
+        .orElse(List.of())
+        .stream()
+        .map(each -> new Copy(each.partition(), each.sizeBytes(), each.lag()))
+        .toList();
+  }
+
+  @Override
+  public List<Client> clients(String filter, int most) {
+    return handlers
+        .get()
+        .map(ApiHandlers::telemetry)
+        .flatMap(telemetry ->
+            LoopQuery.<List<ClientReport>>ask(done -> telemetry.reports(filter, most, done)))
+        .orElse(List.of())
+        .stream()
+        .map(InProcessNodeView::client)
+        .toList();
+  }
+
+  @Override
+  public UserQuotas quotas() {
+    return new InProcessQuotas(handlers);
+  }
+
+  @Override
+  public List<Throttled> throttled() {
+    return handlers
+        .get()
+        .map(apis -> apis.quotas().throttleTimes().all())
+        .orElse(List.of())
+        .stream()
+        .map(each -> new Throttled(each.kind().key(), each.client(), each.waitedMs() / 1e3))
+        .toList();
+  }
+
+  private static Client client(ClientReport report) {
+    Map<String, Double> figures = new HashMap<>();
+    report.figures().forEach((clientMetric, value) -> figures.put(nameOf(clientMetric), value));
+    return new Client(
+        report.instance().toString(),
+        report.clientId(),
+        report.software(),
+        report.address(),
+        report.silentForMs(),
+        report.everyMs(),
+        report.labels(),
+        figures);
+  }
+
+  private static String nameOf(ClientMetric clientMetric) {
+    return switch (clientMetric) {
+      case PRODUCE_MS -> "produceMs";
+      case FETCH_MS -> "fetchMs";
+      case REQUESTS -> "requestsPerSecond";
+      case WRITTEN -> "writtenPerSecond";
+      case READ -> "readPerSecond";
+      case LAG -> "lag";
+    };
+  }
+
+  @Override
+  public List<Denial> denials() {
+    return handlers
+        .get()
+        .map(apis -> apis.accessLog().denials().stream().map(InProcessNodeView::denial).toList())
+        .orElse(List.of());
+  }
+
+  private static Denial denial(DeniedOperation denied) {
+    return new Denial(
+        denied.subject().principal(),
+        denied.subject().host(),
+        denied.subject().operation(),
+        denied.subject().type(),
+        denied.subject().name(),
+        denied.decision() instanceof Decision.ByAcl(Acl rule)
+            ? Optional.of(rule)
+            : Optional.empty(),
+        denied.times(),
+        denied.firstMs(),
+        denied.lastMs());
+  }
+
+  @Override
+  public List<String> failures() {
+    return node
+        .get()
+        .flatMap(here ->
+            LoopQuery.<List<io.dure.runtime.partition.api.Partitions.Failure>>ask(
+                done -> here.partitions().failures(Runnable::run, done)))
+        .orElse(List.of())
+        .stream()
+        .map(io.dure.runtime.partition.api.Partitions.Failure::folder)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public Disk disk() {
+    return new Disk(
+        folder.getPath(),
+        folder.getTotalSpace(),
+        folder.getUsableSpace(),
+        node.get().filter(Node::diskIsLow).isPresent());
+  }
+
+  @Override
+  public <R> Optional<R> request(NodeId to, TypedRequest<R> request) {
+    return consoleRpc.request(to, request);
+  }
+
+  @Override
+  public Optional<Long> certificateEndsMs() {
+    return tls.map(Tls::expiresMs);
+  }
+
+  @Override
+  public long wallMs() {
+    return clock.wallMs();
+  }
+}

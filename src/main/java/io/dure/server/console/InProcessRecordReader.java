@@ -1,0 +1,142 @@
+package io.dure.server.console;
+
+import io.dure.base.PartitionId;
+import io.dure.console.records.LocalRecordReader;
+import io.dure.log.format.BatchRecords;
+import io.dure.log.segment.LogSlice;
+import io.dure.rpc.ConsoleRequest.Backlog;
+import io.dure.rpc.ConsoleRequest.From;
+import io.dure.rpc.PartitionPage.Ends;
+import io.dure.rpc.PartitionPage.Stretch;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.partition.api.Partitions.Isolation;
+import io.dure.runtime.partition.api.Partitions.Locate;
+import io.dure.runtime.partition.api.Partitions.LocateOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadOutcome;
+import io.dure.runtime.partition.api.Partitions.ReadRequest;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Reads records of the partitions that this broker leads, for the console. Blocks; safe for all
+ * threads.
+ */
+public final class InProcessRecordReader implements LocalRecordReader {
+  // Positions of attributes and timestamps in a batch header (magic 2).
+  private static final int ATTRIBUTES_AT = 21;
+  private static final int FIRST_TIME_AT = 27;
+  private static final int LAST_TIME_AT = 35;
+  private static final int TIMES_END = 43;
+  private static final int LOG_APPEND_TIME = 0x08;
+
+  /**
+   * Reads at the same time; each may decompress a record of {@value BatchRecords#MAX_RECORD_BYTES}
+   * bytes.
+   */
+  private static final int LOOKS_AT_A_TIME = 4;
+
+  private final Semaphore looks = new Semaphore(LOOKS_AT_A_TIME, true);
+  private final Supplier<Optional<Partitions>> partitions;
+
+  public InProcessRecordReader(Supplier<Optional<Partitions>> partitions) {
+    this.partitions = partitions;
+  }
+
+  @Override
+  public Optional<Ends> ends(PartitionId partition) {
+    Optional<Long> start = locate(partition, new Locate.Earliest());
+    Optional<Long> end = locate(partition, new Locate.Latest(Isolation.READ_UNCOMMITTED));
+    return start.flatMap(from -> end.map(to -> new Ends(from, to)));
+  }
+
+  private Optional<Long> locate(PartitionId partition, Locate what) {
+    return this.<LocateOutcome>waitFor(
+            (all, done) -> all.locate(partition, what, -1, Runnable::run, done))
+        .flatMap(outcome ->
+            outcome instanceof LocateOutcome.Found found
+                ? Optional.of(found.offset())
+                : Optional.empty());
+  }
+
+  @Override
+  public Optional<Long> first(PartitionId partition, From from) {
+    return ends(partition).map(ends -> first(partition, from, ends));
+  }
+
+  @Override
+  public Look look(
+      PartitionId partition, Stretch stretch, boolean fromEnd, int most, Consumer<Entry> reader) {
+    looks.acquireUninterruptibly();
+    try {
+      var look = new RecordRangeReader(request -> read(partition, request), stretch, most, reader);
+      return fromEnd ? look.atEnd() : look.atStart();
+    } finally {
+      looks.release();
+    }
+  }
+
+  private long first(PartitionId partition, From from, Ends ends) {
+    long wanted =
+        switch (from) {
+          case From.Earliest _ -> ends.start();
+          case From.Latest _ -> ends.end();
+          case From.Offset offset -> offset.offset();
+          case From.Time time ->
+              locate(partition, new Locate.AtTime(time.timestampMs(), Isolation.READ_UNCOMMITTED))
+                  .filter(found -> found >= 0)
+                  .orElse(ends.end());
+        };
+    return Math.clamp(wanted, ends.start(), ends.end());
+  }
+
+  @Override
+  public Optional<Backlog> backlog(PartitionId partition, long offset) {
+    Optional<Ends> ends = ends(partition);
+    if (ends.isEmpty()) {
+      return Optional.empty();
+    }
+    long from = Math.max(offset, ends.get().start());
+    long oldestMs =
+        from >= ends.get().end()
+            ? -1
+            : firstBatch(partition, from).map(InProcessRecordReader::timeOf).orElse(-1L);
+    return Optional.of(new Backlog(ends.get().end(), oldestMs));
+  }
+
+  /**
+   * The timestamp of the first record in a batch. That is close enough, and needs no decompression.
+   */
+  private static long timeOf(LogSlice slice) {
+    if (slice.sizeBytes() < TIMES_END) {
+      return -1;
+    }
+    ByteBuffer header = ByteBuffer.allocate(TIMES_END);
+    slice.file().read(slice.position(), header);
+    header.flip();
+    boolean byLeader = (header.getShort(ATTRIBUTES_AT) & LOG_APPEND_TIME) != 0;
+    return header.getLong(byLeader ? LAST_TIME_AT : FIRST_TIME_AT);
+  }
+
+  private Optional<ReadOutcome> read(PartitionId partition, ReadRequest request) {
+    return waitFor((all, done) -> all.read(partition, request, Runnable::run, done));
+  }
+
+  private Optional<LogSlice> firstBatch(PartitionId partition, long from) {
+    return read(partition, new ReadRequest(from, 1, -1, -1, Isolation.READ_UNCOMMITTED))
+        .flatMap(outcome ->
+            outcome instanceof ReadOutcome.Found found
+                ? Optional.of(found.slice())
+                : Optional.empty());
+  }
+
+  private interface Question<T> {
+    void ask(Partitions all, Consumer<T> done);
+  }
+
+  private <T> Optional<T> waitFor(Question<T> question) {
+    return partitions.get().flatMap(all -> LoopQuery.<T>ask(done -> question.ask(all, done)));
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Implements the console's interfaces on the running node: its state, records, users and quotas.
+ */
+@NullMarked
+package io.dure.server.console;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,139 @@
+package io.dure.console.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.dure.base.Endpoint;
+import io.dure.console.Console;
+import io.dure.console.FakeNode;
+import io.dure.console.http.ConsoleSettings.Write;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The console's port, for clients that send too much, too little, or nothing. */
+@Timeout(60)
+class HttpGatewayTest {
+  private static final String PROBE = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";
+  private static final int MIB = 1 << 20;
+
+  private final FakeNode node = new FakeNode();
+  private final Console console = new Console(node, node, node);
+  private final List<Socket> sockets = new ArrayList<>();
+  private int port;
+
+  @BeforeEach
+  void open() throws IOException {
+    var address = new Endpoint("127.0.0.1", 0);
+    port = console.open(new ConsoleSettings(address, 0, Write.LOCAL, List.of())).port();
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    for (Socket socket : sockets) {
+      socket.close();
+    }
+    console.close();
+  }
+
+  private Socket send(String text) throws IOException {
+    var socket = new Socket("127.0.0.1", port);
+    sockets.add(socket);
+    socket.getOutputStream().write(text.getBytes(US_ASCII));
+    return socket;
+  }
+
+  private static String statusLine(Socket socket) throws IOException {
+    return new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII)).readLine();
+  }
+
+  private static void sendBody(Socket socket, long bytes) throws IOException {
+    var piece = new byte[MIB];
+    for (long sent = 0; sent < bytes; sent += MIB) {
+      socket.getOutputStream().write(piece);
+    }
+  }
+
+  /** The client writes its whole body before it reads, and more than the sockets can buffer. */
+  @ParameterizedTest
+  @CsvSource({
+    "POST /api/messages, localhost, X-Dure-Console, 413",
+    "POST /api/messages, localhost, X-Other, 403",
+    "POST /api/messages, other.example, X-Dure-Console, 421",
+    "PUT /api/messages, localhost, X-Dure-Console, 405",
+    "POST /health/other, localhost, X-Other, 404"
+  })
+  void clientReadsRejectionAfterSendingLargeBody(
+      String request, String host, String header, int status) throws IOException {
+    Socket socket =
+        send(
+            "%s HTTP/1.1\r\nHost: %s\r\n%s: 1\r\nContent-Length: %d\r\n\r\n"
+                .formatted(request, host, header, 40 * MIB));
+    sendBody(socket, 40 * MIB);
+
+    assertThat(statusLine(socket)).startsWith("HTTP/1.1 " + status);
+  }
+
+  @Test
+  void endlessBodyIsRejectedAtOnceAndDisconnectedAtTheBound() throws IOException {
+    Socket socket =
+        send("PUT / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000000000\r\n\r\n");
+
+    assertThat(statusLine(socket)).startsWith("HTTP/1.1 405");
+    assertThatThrownBy(() -> sendBody(socket, 2 * HttpReply.MAX_DISCARDED_BYTES))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
+  void idleConnectionsDoNotLockOutProbes() throws IOException {
+    for (int i = 0; i < 600; i++) {
+      assertThat(statusLine(send(PROBE))).as("connection %d", i).startsWith("HTTP/1.1 200");
+    }
+  }
+
+  @Test
+  void unfinishedBodiesDoNotLockOutProbes() throws IOException {
+    for (int i = 0; i < 20; i++) {
+      Socket stalled =
+          send("POST /health/live HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n");
+      assertThat(statusLine(stalled)).startsWith("HTTP/1.1 200");
+    }
+
+    assertThat(statusLine(send(PROBE))).startsWith("HTTP/1.1 200");
+  }
+
+  @Test
+  void oldestUnfinishedRequestIsEvicted() throws IOException {
+    Socket oldest = send("PUT / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n");
+    assertThat(statusLine(oldest)).startsWith("HTTP/1.1 405");
+    for (int i = 0; i < 2 * RequestThreads.MAX_WAITING; i++) {
+      send("GET /health/li");
+    }
+
+    assertThat(statusLine(send(PROBE))).startsWith("HTTP/1.1 200");
+    oldest.setSoTimeout(1);
+    // The server's own timeout for a request is 10 s.
+    await().atMost(Duration.ofSeconds(8)).until(() -> isClosed(oldest));
+  }
+
+  private static boolean isClosed(Socket socket) throws IOException {
+    try {
+      return socket.getInputStream().read(new byte[1024]) < 0;
+    } catch (SocketTimeoutException e) {
+      return false;
+    }
+  }
+}
