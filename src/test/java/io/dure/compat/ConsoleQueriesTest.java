@@ -154,7 +154,13 @@ class ConsoleQueriesTest {
     assertThat(response(new Denials(), "[{\"name\":")).isEmpty();
     assertThat(response(new Records("orders", new From.Latest(), 1, "", List.of()), "part ٤x"))
         .isEmpty();
-    assertThat(response(new Link(), "anything")).isEmpty();
+  }
+
+  @Test
+  void requestThatThePreviousReleaseLacksIsAnEmptyQuery() {
+    assertThat(Protocol10Requests.outgoing(RequestCodec.encode(new Link())).request())
+        .isEqualTo(oldRequest(""));
+    assertThat(response(new Link(), "")).isEmpty();
   }
 
   @ParameterizedTest
