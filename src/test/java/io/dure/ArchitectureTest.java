@@ -61,6 +61,9 @@ class ArchitectureTest {
           List.of("api", "replica", "append", "read", "repair"),
           "console",
           List.of("login", "http", "node", "records", "access", "metrics", "api"),
+          "controller",
+          List.of(
+              "api", "state", "membership", "election", "topic", "config", "security", "balancer"),
           "log",
           List.of("settings", "format", "segment", "producer", "compaction", "recovery"),
           "server",

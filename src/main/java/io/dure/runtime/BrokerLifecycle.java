@@ -1,7 +1,7 @@
 package io.dure.runtime;
 
 import io.dure.base.NodeId;
-import io.dure.controller.ControllerEvent;
+import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.BrokerImage;
 import io.dure.metadata.Feature;
 import io.dure.runtime.host.LoopContext;

@@ -1,11 +1,11 @@
 package io.dure.broker;
 
-import io.dure.controller.Command;
-import io.dure.controller.CommandResult;
 import io.dure.controller.Controller;
-import io.dure.controller.ControllerEffect;
-import io.dure.controller.ControllerEvent;
-import io.dure.controller.ControllerSettings;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.api.ControllerEffect;
+import io.dure.controller.api.ControllerEvent;
+import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.MetadataRecord;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,11 @@ import io.dure.base.MemoryBudget;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.api.ControllerEffect;
+import io.dure.controller.api.ControllerEvent;
+import io.dure.controller.api.ControllerSettings;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.Feature;
 import io.dure.metadata.MetadataRecord;
@@ -25,24 +30,24 @@ import java.util.UUID;
  * A controller, the metadata log, in which everything is committed at once, and the brokers as the
  * controller sees them.
  */
-final class TestCluster {
-  static final UUID CLUSTER_ID = new UUID(7, 7);
+public final class TestCluster {
+  public static final UUID CLUSTER_ID = new UUID(7, 7);
 
-  final List<MetadataRecord> log = new ArrayList<>();
-  final List<ControllerEffect.SendFence> fences = new ArrayList<>();
-  final List<ControllerEffect> waitReports = new ArrayList<>();
-  final List<ControllerEffect.RegistrationRefused> refusals = new ArrayList<>();
-  final List<Integer> batchSizes = new ArrayList<>();
+  public final List<MetadataRecord> log = new ArrayList<>();
+  public final List<ControllerEffect.SendFence> fences = new ArrayList<>();
+  public final List<ControllerEffect> waitReports = new ArrayList<>();
+  public final List<ControllerEffect.RegistrationRefused> refusals = new ArrayList<>();
+  public final List<Integer> batchSizes = new ArrayList<>();
   final Map<Long, CommandResult> answers = new LinkedHashMap<>();
-  final Map<NodeId, UUID> processes = new LinkedHashMap<>();
-  ClusterImage image = ClusterImage.EMPTY;
-  Controller controller;
+  public final Map<NodeId, UUID> processes = new LinkedHashMap<>();
+  public ClusterImage image = ClusterImage.EMPTY;
+  public Controller controller;
 
   /** The budget of controllers that are activated from now on. */
   MemoryBudget budget = MemoryBudget.ofHeap(Long.MAX_VALUE);
 
-  int controllerEpoch;
-  long nowMs = 1_000;
+  public int controllerEpoch;
+  public long nowMs = 1_000;
   private Set<NodeId> voters;
   private final ControllerSettings settings;
   private long commands;
@@ -55,11 +60,11 @@ final class TestCluster {
   }
 
   /** Brokers 1 to {@code brokers}, all registered; the controller runs on broker 1. */
-  static TestCluster of(int brokers) {
+  public static TestCluster of(int brokers) {
     return of(brokers, ControllerSettings.DEFAULTS);
   }
 
-  static TestCluster of(int brokers, ControllerSettings settings) {
+  public static TestCluster of(int brokers, ControllerSettings settings) {
     TestCluster cluster = new TestCluster(Set.of(node(1)), settings);
     for (int i = 1; i <= brokers; i++) {
       cluster.register(i);
@@ -68,12 +73,12 @@ final class TestCluster {
   }
 
   /** A cluster whose founders have not registered yet. */
-  static TestCluster ofFounders(Integer... nodes) {
+  public static TestCluster ofFounders(Integer... nodes) {
     return new TestCluster(Set.copyOf(nodes(nodes)), ControllerSettings.DEFAULTS);
   }
 
   /** Activates a new controller on {@code node}, from the committed image. */
-  void takeOver(int node) {
+  public void takeOver(int node) {
     controllerEpoch++;
     controller = new Controller(node(node), settings, budget);
     fences.clear();
@@ -81,13 +86,13 @@ final class TestCluster {
   }
 
   /** Adds a setting to the log and activates a new controller, which finds it there. */
-  void configure(MetadataRecord record) {
+  public void configure(MetadataRecord record) {
     log.add(record);
     image = image.apply(List.of(record), log.size());
     takeOver(1);
   }
 
-  void step(ControllerEvent event) {
+  public void step(ControllerEvent event) {
     for (ControllerEffect effect : controller.step(event)) {
       switch (effect) {
         case ControllerEffect.Append append -> {
@@ -109,17 +114,17 @@ final class TestCluster {
   }
 
   /** Registers a new process of the node. */
-  void register(int node) {
+  public void register(int node) {
     UUID process = new UUID(node, ++ids);
     registerAs(node, process);
     processes.put(node(node), process);
   }
 
-  void registerAs(int node, UUID process) {
+  public void registerAs(int node, UUID process) {
     registerAs(node, process, Feature.supported());
   }
 
-  void registerAs(int node, UUID process, List<FeatureRange> features) {
+  public void registerAs(int node, UUID process, List<FeatureRange> features) {
     step(
         new ControllerEvent.RegistrationRequested(
             node(node),
@@ -132,24 +137,24 @@ final class TestCluster {
   }
 
   /** The features of an earlier release, which does not know {@code feature}. */
-  static List<FeatureRange> allBut(String feature) {
+  public static List<FeatureRange> allBut(String feature) {
     return Feature.supported().stream().filter(each -> !each.feature().equals(feature)).toList();
   }
 
-  void heard(int... nodes) {
+  public void heard(int... nodes) {
     for (int node : nodes) {
       step(new ControllerEvent.BrokerHeard(node(node), processes.get(node(node)), nowMs));
     }
   }
 
-  void gone(int node) {
+  public void gone(int node) {
     step(new ControllerEvent.BrokerGone(node(node)));
   }
 
   /**
    * Advances the time in steps of 50 ms, while the brokers in {@code heard} keep sending messages.
    */
-  void pass(long ms, int... heard) {
+  public void pass(long ms, int... heard) {
     for (long until = nowMs + ms; nowMs < until; ) {
       nowMs += 50;
       heard(heard);
@@ -157,43 +162,43 @@ final class TestCluster {
     }
   }
 
-  CommandResult ask(Command command) {
+  public CommandResult ask(Command command) {
     long id = ++commands;
     step(new ControllerEvent.Commanded(id, command));
     return Optional.ofNullable(answers.get(id)).orElseThrow(() -> new AssertionError("no answer"));
   }
 
-  CommandResult.TopicCreation create(Command.NewTopic topic) {
+  public CommandResult.TopicCreation create(Command.NewTopic topic) {
     CommandResult.TopicsCreated created =
         (CommandResult.TopicsCreated) ask(new Command.CreateTopics(List.of(topic), false));
     return created.topics().getFirst();
   }
 
-  CommandResult.TopicCreation create(String name, int partitions, int copies) {
+  public CommandResult.TopicCreation create(String name, int partitions, int copies) {
     return create(
         new Command.NewTopic(freshId(), name, partitions, copies, List.of(), Map.of(), false));
   }
 
-  TopicId freshId() {
+  public TopicId freshId() {
     return new TopicId(new UUID(0x1234, ++ids));
   }
 
-  TopicImage topic(String name) {
+  public TopicImage topic(String name) {
     return image.topic(name).orElseThrow(() -> new AssertionError("no topic " + name));
   }
 
-  PartitionImage partition(String topic, int index) {
+  public PartitionImage partition(String topic, int index) {
     return topic(topic).partitions().get(index);
   }
 
-  Incarnation incarnation(int node) {
+  public Incarnation incarnation(int node) {
     return image.broker(node(node)).orElseThrow().incarnation();
   }
 
   /**
    * The epoch that the broker was last asked to fence for the partition; empty if it was not asked.
    */
-  Optional<Integer> fenceSentTo(int node, PartitionId partition) {
+  public Optional<Integer> fenceSentTo(int node, PartitionId partition) {
     Optional<Integer> epoch = Optional.empty();
     for (ControllerEffect.SendFence fence : fences) {
       if (fence.to().equals(node(node))) {
@@ -207,7 +212,7 @@ final class TestCluster {
     return epoch;
   }
 
-  void answerFence(int node, PartitionId partition, int epoch, int joinedEpoch, long end) {
+  public void answerFence(int node, PartitionId partition, int epoch, int joinedEpoch, long end) {
     answerFence(node, incarnation(node), partition, epoch, joinedEpoch, end);
   }
 
@@ -215,7 +220,7 @@ final class TestCluster {
    * Each broker that was asked to fence partitions answers in one message, as if it held the same
    * records as the others.
    */
-  void answerAllFences() {
+  public void answerAllFences() {
     List<ControllerEffect.SendFence> asked = List.copyOf(fences);
     fences.clear();
     for (ControllerEffect.SendFence fence : asked) {
@@ -230,19 +235,19 @@ final class TestCluster {
   }
 
   /** Sends all answers in one message. */
-  void answerFences(int node, ControllerEvent.FenceAnswer... answers) {
+  public void answerFences(int node, ControllerEvent.FenceAnswer... answers) {
     step(
         new ControllerEvent.FencesAnswered(
             node(node), controllerEpoch, incarnation(node), Long.MAX_VALUE, List.of(answers)));
   }
 
   /** Answers a fence as a node that has seen the metadata up to {@code imageEnd} (exclusive). */
-  void answerFence(
+  public void answerFence(
       int node, PartitionId partition, int epoch, int joinedEpoch, long end, long imageEnd) {
     answerFence(node, incarnation(node), partition, epoch, joinedEpoch, end, imageEnd);
   }
 
-  void answerFence(
+  public void answerFence(
       int node,
       Incarnation incarnation,
       PartitionId partition,
@@ -271,7 +276,7 @@ final class TestCluster {
                     partition, epoch, joinedEpoch, 0, end, Assurance.INTACT))));
   }
 
-  void inSync(String topic, int index, Integer... nodes) {
+  public void inSync(String topic, int index, Integer... nodes) {
     PartitionImage partition = partition(topic, index);
     step(
         new ControllerEvent.InSyncReported(
@@ -281,11 +286,11 @@ final class TestCluster {
             Set.copyOf(nodes(nodes))));
   }
 
-  static NodeId node(int value) {
+  public static NodeId node(int value) {
     return new NodeId(value);
   }
 
-  static List<NodeId> nodes(Integer... values) {
+  public static List<NodeId> nodes(Integer... values) {
     return List.of(values).stream().map(NodeId::new).toList();
   }
 }

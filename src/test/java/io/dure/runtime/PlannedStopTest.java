@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.config.BalanceKeys;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.metadata.ConfigResource;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;

@@ -5,7 +5,7 @@ import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.broker.request.TlsStores;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.security.AclOperation;
 import io.dure.security.ResourceType;
 import io.dure.wire.WireError;

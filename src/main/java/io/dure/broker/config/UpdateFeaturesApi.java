@@ -2,8 +2,8 @@ package io.dure.broker.config;
 
 import io.dure.broker.forward.ForwardedApi;
 import io.dure.broker.request.ControllerErrors;
-import io.dure.controller.Command;
-import io.dure.controller.CommandResult;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.wire.WireError;
 import java.util.ArrayList;

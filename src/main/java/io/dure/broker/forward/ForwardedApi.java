@@ -1,8 +1,8 @@
 package io.dure.broker.forward;
 
 import io.dure.broker.request.RequestContext;
-import io.dure.controller.Command;
-import io.dure.controller.CommandResult;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.AclOperation;
 import io.dure.wire.WireError;

@@ -1,6 +1,6 @@
 package io.dure.broker.request;
 
-import io.dure.controller.CommandResult;
+import io.dure.controller.api.CommandResult;
 import io.dure.wire.WireError;
 import java.util.Optional;
 

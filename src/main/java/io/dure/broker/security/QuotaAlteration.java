@@ -1,6 +1,6 @@
 package io.dure.broker.security;
 
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.metadata.QuotaEntity;
 import java.net.InetAddress;
 import java.util.EnumMap;

@@ -1,7 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.NodeId;
-import io.dure.controller.ControllerEvent;
+import io.dure.controller.api.ControllerEvent;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.host.LoopContext;
 import java.util.HashMap;

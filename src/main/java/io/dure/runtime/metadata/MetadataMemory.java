@@ -1,7 +1,7 @@
 package io.dure.runtime.metadata;
 
 import io.dure.base.MemoryShare;
-import io.dure.controller.MetadataSize;
+import io.dure.controller.state.MetadataSize;
 import io.dure.metadata.ClusterImage;
 import io.dure.runtime.host.LoopContext;
 import io.dure.runtime.loop.Loop;

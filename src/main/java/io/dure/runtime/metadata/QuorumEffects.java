@@ -5,7 +5,7 @@ import io.dure.base.DiskException;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.Rng;
-import io.dure.controller.ControllerEvent;
+import io.dure.controller.api.ControllerEvent;
 import io.dure.log.format.BatchSpan;
 import io.dure.quorum.Quorum;
 import io.dure.quorum.QuorumEffect;

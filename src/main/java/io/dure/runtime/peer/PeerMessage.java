@@ -8,7 +8,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.codec.Id;
 import io.dure.codec.MalformedData;
-import io.dure.controller.ControllerEvent;
+import io.dure.controller.api.ControllerEvent;
 import io.dure.quorum.QuorumMessage;
 import io.dure.replication.ReplicaMessage;
 import io.dure.replication.ReplicaState;

@@ -1,7 +1,7 @@
 package io.dure.server.secure;
 
 import io.dure.broker.request.Cluster;
-import io.dure.controller.CommandResult.Result;
+import io.dure.controller.api.CommandResult.Result;
 import io.dure.metadata.FeatureLevel;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;

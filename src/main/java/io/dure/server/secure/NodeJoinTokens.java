@@ -4,7 +4,7 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
-import io.dure.controller.CommandResult.Result;
+import io.dure.controller.api.CommandResult.Result;
 import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.pki.JoinToken;

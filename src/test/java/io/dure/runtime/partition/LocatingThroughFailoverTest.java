@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.log.format.BatchBuilder;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.DeleteOutcome;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.Command;
-import io.dure.controller.CommandResult;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
 import io.dure.log.format.BatchBuilder;
 import io.dure.runtime.partition.api.Partitions;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;

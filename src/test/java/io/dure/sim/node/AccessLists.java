@@ -7,7 +7,7 @@ import io.dure.broker.NodeCluster;
 import io.dure.broker.request.Access;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.metadata.ClusterImage;
 import io.dure.security.Acl;
 import io.dure.security.AclFilter;

@@ -4,7 +4,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
 import io.dure.config.BalanceKeys;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.ConfigResource;
 import io.dure.metadata.TopicImage;

@@ -1,9 +1,9 @@
 package io.dure.sim.node;
 
 import io.dure.balance.ImbalanceTolerance;
-import io.dure.controller.BalanceSettings;
-import io.dure.controller.Command;
-import io.dure.controller.CommandResult;
+import io.dure.controller.api.BalanceSettings;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimNode;
 import io.dure.sim.SimNode.Pace;

@@ -8,7 +8,7 @@ import static io.dure.sim.sweep.Brokers.VICTIM;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimCluster;
 import io.dure.sim.Trace;

@@ -9,7 +9,7 @@ import static io.dure.sim.sweep.Brokers.VICTIM;
 
 import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
-import io.dure.controller.Command;
+import io.dure.controller.api.Command;
 import io.dure.log.producer.VerificationGuard;
 import io.dure.runtime.partition.NodeProbe;
 import io.dure.sim.SimCluster;

@@ -1,0 +1,159 @@
+package io.dure.controller.api;
+
+import io.dure.balance.BrokerDuty;
+import io.dure.balance.Move;
+import io.dure.base.NodeId;
+import io.dure.base.TopicId;
+import io.dure.metadata.TopicSettings;
+import io.dure.security.Acl;
+import io.dure.wire.WireError;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The controller's answer to a {@link Command}: one result per item, in the order of the request.
+ */
+public sealed interface CommandResult {
+  record TopicsCreated(List<TopicCreation> topics) implements CommandResult {
+    public TopicsCreated {
+      topics = List.copyOf(topics);
+    }
+  }
+
+  /**
+   * The result for one topic. The fields after {@code result} have a meaning only if it is {@link
+   * Result#DONE}.
+   *
+   * @param configs the settings in force for the topic
+   */
+  record TopicCreation(
+      String name,
+      Result result,
+      TopicId id,
+      int partitions,
+      int replicationFactor,
+      TopicSettings configs) {
+    public static TopicCreation refused(String name, Result result) {
+      return new TopicCreation(name, result, TopicId.ZERO, -1, -1, TopicSettings.of(Map.of()));
+    }
+  }
+
+  record TopicsDeleted(List<TopicDeletion> topics) implements CommandResult {
+    public TopicsDeleted {
+      topics = List.copyOf(topics);
+    }
+  }
+
+  /**
+   * @param name empty if the request named the topic by an id that does not exist
+   */
+  record TopicDeletion(Optional<String> name, TopicId id, Result result) {}
+
+  record PartitionsCreated(List<TopicGrowth> topics) implements CommandResult {
+    public PartitionsCreated {
+      topics = List.copyOf(topics);
+    }
+  }
+
+  record TopicGrowth(String name, Result result) {}
+
+  /** One result per partition. */
+  record PartitionsDecided(List<PartitionDecision> partitions) implements CommandResult {
+    public PartitionsDecided {
+      partitions = List.copyOf(partitions);
+    }
+  }
+
+  record PartitionDecision(String topic, int partition, Result result) {}
+
+  /**
+   * The moves that the balancer would make, and the reassignments in progress.
+   *
+   * @param enabled whether the balancer makes moves
+   * @param loads the load of each broker; empty while it is not known
+   * @param moves the planned moves, most urgent first; reassignments in progress count as done
+   */
+  record Balance(
+      boolean enabled,
+      Map<NodeId, BrokerDuty> brokers,
+      Map<NodeId, Carried> loads,
+      List<Move> moves,
+      List<UnderWay> underWay)
+      implements CommandResult {
+    public Balance {
+      brokers = Map.copyOf(brokers);
+      loads = Map.copyOf(loads);
+      moves = List.copyOf(moves);
+      underWay = List.copyOf(underWay);
+    }
+  }
+
+  /**
+   * Load of one broker, as leaders have reported it.
+   *
+   * @param bytes the size of all its replicas
+   * @param bytesPerSecond the rate at which producers write to the partitions that it leads
+   */
+  record Carried(long bytes, long bytesPerSecond) {}
+
+  /** A reassignment in progress. */
+  record UnderWay(String topic, int partition, List<NodeId> from, List<NodeId> to, boolean byHand) {
+    public UnderWay {
+      from = List.copyOf(from);
+      to = List.copyOf(to);
+    }
+  }
+
+  record BrokerUnregistered(Result result) implements CommandResult {}
+
+  /** One result per resource. */
+  record ConfigsAltered(List<Result> resources) implements CommandResult {
+    public ConfigsAltered {
+      resources = List.copyOf(resources);
+    }
+  }
+
+  /** One result per feature; if one of them is an error, no level was changed. */
+  record FeaturesUpdated(List<Result> features) implements CommandResult {
+    public FeaturesUpdated {
+      features = List.copyOf(features);
+    }
+  }
+
+  /** The ids {@code first} to {@code first + count - 1}, which no other broker gets. */
+  record ProducerIds(long first, int count) implements CommandResult {}
+
+  /** The ACLs, quotas or join tokens are as the command wants them. */
+  record SecurityChanged() implements CommandResult {}
+
+  /** The deleted ACLs, for each filter those that it selects. */
+  record AclsDeleted(List<List<Acl>> byFilter) implements CommandResult {
+    public AclsDeleted {
+      byFilter = List.copyOf(byFilter);
+    }
+  }
+
+  /** One result per user. */
+  record CredentialsAltered(Map<String, Result> users) implements CommandResult {
+    public CredentialsAltered {
+      users = Map.copyOf(users);
+    }
+  }
+
+  /** The command was refused as a whole. */
+  record Refused(Result result) implements CommandResult {}
+
+  /** An error with a message for people, or {@link #DONE}. */
+  record Result(WireError error, Optional<String> message) {
+    public static final Result DONE = new Result(WireError.NONE, Optional.empty());
+
+    public static Result refused(WireError error, String message) {
+      return new Result(error, Optional.of(message));
+    }
+
+    public boolean isDone() {
+      return error == WireError.NONE;
+    }
+  }
+}

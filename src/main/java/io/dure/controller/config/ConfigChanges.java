@@ -1,0 +1,323 @@
+package io.dure.controller.config;
+
+import io.dure.base.MemoryAllowance.Growth;
+import io.dure.base.NodeId;
+import io.dure.config.BalanceKeys;
+import io.dure.config.ClientMetricsKeys;
+import io.dure.config.GroupKeys;
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import io.dure.config.TopicKeys;
+import io.dure.config.ValueType;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.FeatureLevel;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.TopicSettings;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * Changes settings, with the checks and the error messages of Apache Kafka's controller. The
+ * changes to a resource are checked together, as they would be in force, and made in one atomic
+ * batch or not at all.
+ */
+public final class ConfigChanges {
+  private final ControllerContext context;
+
+  public ConfigChanges(ControllerContext context) {
+    this.context = context;
+  }
+
+  public CommandResult.ConfigsAltered alter(Command.AlterConfigs command) {
+    List<CommandResult.Result> results = new ArrayList<>();
+    for (Command.Alteration alteration : command.alterations()) {
+      results.add(
+          switch (alteration.target()) {
+            case Command.ConfigTarget.Topic(String name) ->
+                context
+                    .image()
+                    .topic(name)
+                    .map(topic -> alter(alteration, topic, command.validateOnly()))
+                    .orElseGet(() -> unknown(name));
+            case Command.ConfigTarget.Of(ConfigResource resource) ->
+                alter(alteration, resource, command.validateOnly());
+          });
+    }
+    return new CommandResult.ConfigsAltered(results);
+  }
+
+  private static CommandResult.Result unknown(String topic) {
+    if (topic.isEmpty()) {
+      return CommandResult.Result.refused(
+          WireError.INVALID_REQUEST, "Default topic resources are not allowed.");
+    }
+    return TopicNames.illegality(topic)
+        .map(why ->
+            CommandResult.Result.refused(
+                WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + why))
+        .orElseGet(() ->
+            CommandResult.Result.refused(
+                WireError.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + topic + "' does not exist."));
+  }
+
+  private CommandResult.Result alter(
+      Command.Alteration alteration, TopicImage topic, boolean validateOnly) {
+    Changed changed =
+        changed(
+            alteration,
+            topic.configs(),
+            Scope.TOPIC,
+            setting -> context.inForce(Map.of()).layers(setting).getFirst().value());
+    if (changed.refusal().isPresent()) {
+      return changed.refusal().get();
+    }
+    Map<String, Optional<String>> after = new LinkedHashMap<>();
+    changed.after().forEach((key, value) -> after.put(key, Optional.of(value)));
+    int replicas =
+        topic.partitions().stream().mapToInt(each -> each.replicas().size()).min().orElse(1);
+    Optional<String> refusal = TopicSettings.refusal(after, replicas);
+    if (refusal.isPresent()) {
+      return CommandResult.Result.refused(WireError.INVALID_CONFIG, refusal.get());
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    differences(topic.configs(), changed.after())
+        .forEach((key, value) ->
+            records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
+    return append(records, context.memoryRejection(Growth.OPERATION, records), validateOnly);
+  }
+
+  private CommandResult.Result append(
+      List<MetadataRecord> records, Optional<CommandResult.Result> noMemory, boolean validateOnly) {
+    Optional<CommandResult.Result> rejection = context.levelRejection(records).or(() -> noMemory);
+    if (rejection.isEmpty() && !validateOnly) {
+      context.append(records);
+    }
+    return rejection.orElse(CommandResult.Result.DONE);
+  }
+
+  private CommandResult.Result alter(
+      Command.Alteration alteration, ConfigResource resource, boolean validateOnly) {
+    Optional<CommandResult.Result> stranger = refusalOfName(resource);
+    if (stranger.isPresent()) {
+      return stranger.get();
+    }
+    Map<String, String> before = context.image().configs().of(resource);
+    Changed changed = changed(alteration, before, scope(resource.kind()), Setting::defaultValue);
+    Optional<CommandResult.Result> refusal =
+        changed.refusal().or(() -> refusal(resource, before, changed.after()));
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
+    List<MetadataRecord> records = new ArrayList<>();
+    differences(before, changed.after())
+        .forEach(
+            (key, value) -> records.add(new MetadataRecord.ConfigChanged(resource, key, value)));
+    // Brokers have a fixed set of settings, and operators need them to drain or decommission one.
+    boolean exempt = resource.kind() == ConfigResource.Kind.BROKER;
+    return append(
+        records,
+        exempt ? Optional.empty() : context.memoryRejection(Growth.NEW, records),
+        validateOnly);
+  }
+
+  private Optional<CommandResult.Result> refusalOfName(ConfigResource resource) {
+    return switch (resource.kind()) {
+      case BROKER -> refusalOfBroker(resource.name());
+      case CLIENT_METRICS ->
+          resource.name().isEmpty()
+              ? invalid("Subscription name can't be empty")
+              : Optional.empty();
+      case GROUP ->
+          resource.name().isEmpty()
+              ? invalid("Default group resources are not allowed.")
+              : Optional.empty();
+    };
+  }
+
+  private Optional<CommandResult.Result> refusalOfBroker(String name) {
+    if (name.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      int id = Integer.parseInt(name);
+      if (id >= 0 && context.image().broker(new NodeId(id)).isPresent()) {
+        // A spelling such as "01" would be another resource of the same broker.
+        return Integer.toString(id).equals(name)
+            ? Optional.empty()
+            : invalid("Unable to parse broker name " + name + ": write it as " + id);
+      }
+      return Optional.of(
+          CommandResult.Result.refused(
+              WireError.BROKER_ID_NOT_REGISTERED, "No broker with id " + id + " found."));
+    } catch (NumberFormatException _) {
+      return invalid("Unable to parse broker name as a base 10 number.");
+    }
+  }
+
+  private static Optional<CommandResult.Result> invalid(String reason) {
+    return Optional.of(CommandResult.Result.refused(WireError.INVALID_REQUEST, reason));
+  }
+
+  private static Scope scope(ConfigResource.Kind kind) {
+    return switch (kind) {
+      case BROKER -> Scope.BROKER;
+      case CLIENT_METRICS -> Scope.CLIENT_METRICS;
+      case GROUP -> Scope.GROUP;
+    };
+  }
+
+  private Optional<CommandResult.Result> refusal(
+      ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+    Optional<String> reason =
+        switch (resource.kind()) {
+          case BROKER -> refusalOfBrokers(resource, before, after);
+          case CLIENT_METRICS -> ClientMetricsKeys.rejection(after);
+          case GROUP -> GroupKeys.rejection(after, context.settings().groups());
+        };
+    return reason.map(text ->
+        CommandResult.Result.refused(
+            isMalformed(resource, text) ? WireError.INVALID_REQUEST : WireError.INVALID_CONFIG,
+            text));
+  }
+
+  /** Whether the refusal is an INVALID_REQUEST, as in Kafka, instead of an INVALID_CONFIG. */
+  private static boolean isMalformed(ConfigResource resource, String refusal) {
+    return switch (resource.kind()) {
+      case BROKER -> !refusal.startsWith("Broker-level");
+      case CLIENT_METRICS ->
+          refusal.startsWith("Unknown client metrics")
+              || refusal.contains("interval must be between");
+      case GROUP -> false;
+    };
+  }
+
+  private Optional<String> refusalOfNumbers(String key, String value) {
+    if (!key.equals(BalanceKeys.DRAINED.key()) && !key.equals(BalanceKeys.DECOMMISSIONED.key())) {
+      return Optional.empty();
+    }
+    List<String> known =
+        context.image().brokers().stream().map(each -> "" + each.node().value()).toList();
+    return ValueType.items(value).stream()
+        .filter(number -> !known.contains(number))
+        .findFirst()
+        .map(number -> "%s names broker %s, which is not registered".formatted(key, number));
+  }
+
+  private Optional<String> refusalOfBrokers(
+      ConfigResource resource, Map<String, String> before, Map<String, String> after) {
+    for (Map.Entry<String, String> config : after.entrySet()) {
+      Optional<Setting<?>> key = Settings.find(Scope.BROKER, config.getKey());
+      if (key.isEmpty()) {
+        return Optional.of(
+            "Cannot update these configs dynamically: ["
+                + config.getKey()
+                + "]; set it in the node's own configuration and start it again");
+      }
+      Optional<String> refusal = key.get().rejection(config.getValue());
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+      if (key.get().is(Setting.Trait.CLUSTER_WIDE)
+          && !resource.equals(ConfigResource.ALL_BROKERS)) {
+        return Optional.of(
+            config.getKey()
+                + " is the whole cluster's: set it for all brokers (the default entity)");
+      }
+      Optional<String> stranger = refusalOfNumbers(config.getKey(), config.getValue());
+      if (stranger.isPresent()) {
+        return stranger;
+      }
+    }
+    String minInSync = TopicKeys.MIN_INSYNC_REPLICAS.key();
+    boolean quorumOfOne =
+        after.containsKey(minInSync)
+            && !resource.equals(ConfigResource.ALL_BROKERS)
+            && !after.get(minInSync).equals(before.get(minInSync));
+    return quorumOfOne
+        ? Optional.of(
+            "Broker-level min.insync.replicas cannot be altered: every broker must count alike;"
+                + " set it for all brokers (the default entity) or for a topic")
+        : Optional.empty();
+  }
+
+  /** The settings after the changes, or the reason why a change is impossible. */
+  private record Changed(Map<String, String> after, Optional<CommandResult.Result> refusal) {}
+
+  private static Changed changed(
+      Command.Alteration alteration,
+      Map<String, String> before,
+      Scope scope,
+      Function<Setting<?>, String> otherwise) {
+    Map<String, String> after = new TreeMap<>();
+    if (!alteration.replace()) {
+      after.putAll(before);
+    }
+    for (Command.ConfigChange change : alteration.changes()) {
+      String key = change.key();
+      switch (change.change()) {
+        case SET -> after.put(key, change.value());
+        case DELETE -> after.remove(key);
+        case APPEND, SUBTRACT -> {
+          Optional<Setting<?>> list =
+              Settings.find(scope, key).filter(each -> each.type().code() == ValueType.Code.LIST);
+          if (list.isEmpty()) {
+            return new Changed(
+                after,
+                Optional.of(
+                    CommandResult.Result.refused(
+                        WireError.INVALID_CONFIG,
+                        "Can't "
+                            + change.change()
+                            + " to key "
+                            + key
+                            + " because its type is not LIST.")));
+          }
+          String old = after.getOrDefault(key, otherwise.apply(list.get()));
+          after.put(key, merged(old, change));
+        }
+      }
+    }
+    return new Changed(after, Optional.empty());
+  }
+
+  private static String merged(String old, Command.ConfigChange change) {
+    List<String> items = new ArrayList<>(ValueType.items(old));
+    for (String item : ValueType.items(change.value())) {
+      if (change.change() == Command.Change.SUBTRACT) {
+        items.remove(item);
+      } else if (!items.contains(item)) {
+        items.add(item);
+      }
+    }
+    return String.join(",", items);
+  }
+
+  /** Includes an unchanged setting whose feature level was lowered, so that it rises again. */
+  private Map<String, Optional<String>> differences(
+      Map<String, String> before, Map<String, String> after) {
+    Map<String, Optional<String>> differences = new TreeMap<>();
+    TreeSet<String> keys = new TreeSet<>(before.keySet());
+    keys.addAll(after.keySet());
+    for (String key : keys) {
+      Optional<String> now = Optional.ofNullable(after.get(key));
+      if (!now.equals(Optional.ofNullable(before.get(key)))
+          || !FeatureLevel.ofSetting(key, now).isReached(context.image())) {
+        differences.put(key, now);
+      }
+    }
+    return differences;
+  }
+}

@@ -1,0 +1,142 @@
+package io.dure.controller.election;
+
+import io.dure.base.Assurance;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.controller.api.ControllerEffect;
+import io.dure.controller.api.ControllerEvent;
+import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.VotingSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Delays partition elections that have a bare majority while {@link Assurance#requiresWait}, and
+ * reports these waits for all partitions together.
+ */
+final class MissingReplicaWaits {
+  /** A shorter wait is not reported: brokers that start together respond one after the other. */
+  private static final long REPORT_AFTER_MS = 1_000;
+
+  private record Wait(Set<NodeId> missing, long sinceMs) {}
+
+  private final ControllerContext context;
+  private final long activatedMs;
+
+  /** At most one entry for each open election. */
+  private final Map<PartitionId, Wait> waits = new HashMap<>();
+
+  private Optional<Wait> quorumWait = Optional.empty();
+
+  /** The missing brokers that were reported since the last time that no election waited. */
+  private final Set<NodeId> reported = new TreeSet<>();
+
+  private final Set<NodeId> expiredBrokers = new TreeSet<>();
+  private int expiredPartitions;
+  private long lastExpiredMs;
+
+  MissingReplicaWaits(ControllerContext context) {
+    this.context = context;
+    this.activatedMs = context.nowMs();
+  }
+
+  /** The election of this controller has already waited for these brokers. */
+  void onQuorumWaited(ControllerEvent.QuorumWaited event) {
+    quorumWait = Optional.of(new Wait(event.missing(), event.sinceMs()));
+  }
+
+  /** Returns whether an election with enough responses has to wait, and starts its wait. */
+  boolean delays(PartitionElection election, PartitionImage partition) {
+    long waitMs = context.settings().uncleanRestartWaitMs();
+    Set<NodeId> missing = waitMs == 0 ? Set.of() : awaitedReplicas(election, partition);
+    if (missing.isEmpty()) {
+      return false;
+    }
+    Wait before = waits.get(partition.id());
+    long sinceMs = before == null ? startMs(missing) : before.sinceMs();
+    if (context.nowMs() - sinceMs < waitMs) {
+      waits.put(partition.id(), new Wait(missing, sinceMs));
+      return true;
+    }
+    expiredBrokers.addAll(missing);
+    expiredPartitions++;
+    lastExpiredMs = context.nowMs();
+    return false;
+  }
+
+  /** The partition's election has ended. */
+  void forget(PartitionId partition) {
+    waits.remove(partition);
+  }
+
+  /**
+   * Time that the metadata quorum has just spent waiting for the same brokers is not spent again.
+   */
+  private long startMs(Set<NodeId> missing) {
+    return quorumWait
+        .filter(wait -> wait.missing().containsAll(missing))
+        .filter(_ -> context.nowMs() - activatedMs < context.settings().uncleanRestartWaitMs())
+        .map(Wait::sinceMs)
+        .orElse(context.nowMs());
+  }
+
+  private Set<NodeId> awaitedReplicas(PartitionElection election, PartitionImage partition) {
+    Map<NodeId, Assurance> responses = election.assurances(context, partition);
+    if (!responses.containsValue(Assurance.UNVERIFIED)) {
+      return Set.of();
+    }
+    responses.replaceAll((node, assurance) ->
+        assurance == Assurance.CURRENT && isOutOfSync(partition, node)
+            ? Assurance.INTACT
+            : assurance);
+    Set<NodeId> missing = new TreeSet<>();
+    for (VotingSet set : partition.votingSets()) {
+      List<Assurance> ofSet =
+          set.replicas().stream().filter(responses::containsKey).map(responses::get).toList();
+      if (Assurance.requiresWait(ofSet, set.answersNeeded(), set.replicas().size())) {
+        set.replicas().stream().filter(node -> !responses.containsKey(node)).forEach(missing::add);
+      }
+    }
+    return missing;
+  }
+
+  /**
+   * Whether the leader has reported that it went on without the replica. An epoch begins with only
+   * its leader in sync, which says nothing about the followers.
+   */
+  private static boolean isOutOfSync(PartitionImage partition, NodeId node) {
+    return partition.inSync().size() > 1 && !partition.inSync().contains(node);
+  }
+
+  /** Reports brokers that are newly awaited, and waits that have expired. */
+  void tick() {
+    long nowMs = context.nowMs();
+    if (expiredPartitions > 0 && nowMs - lastExpiredMs >= REPORT_AFTER_MS) {
+      context.emit(
+          new ControllerEffect.WaitExpired(List.copyOf(expiredBrokers), expiredPartitions));
+      expiredBrokers.clear();
+      expiredPartitions = 0;
+    }
+    if (waits.isEmpty()) {
+      reported.clear();
+      return;
+    }
+    Optional<Wait> unreported =
+        waits.values().stream()
+            .filter(wait -> nowMs - wait.sinceMs() >= REPORT_AFTER_MS)
+            .filter(wait -> !reported.containsAll(wait.missing()))
+            .findAny();
+    if (unreported.isPresent()) {
+      waits.values().forEach(wait -> reported.addAll(wait.missing()));
+      long endMs = unreported.get().sinceMs() + context.settings().uncleanRestartWaitMs();
+      context.emit(
+          new ControllerEffect.WaitsForReplicas(
+              List.copyOf(reported), waits.size(), Math.max(0, endMs - nowMs)));
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package io.dure.controller.election;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Moves leaders back to the preferred replicas, so that they stay distributed as they were placed.
+ * While some preferred replicas cannot lead, moves leaders to those that {@link InterimLeaders}
+ * names. A replica must have been live and in sync for a while; leaders move in batches; an attempt
+ * that failed is repeated ever less often.
+ */
+public final class PreferredLeaderElection {
+  private static final long FIRST_BACKOFF_MS = 2_000;
+  private static final long LAST_BACKOFF_MS = 60_000;
+  private static final long NEVER = -1;
+
+  private final ControllerContext context;
+  private final PartitionElections partitionElections;
+  private final StuckLeaders stuckLeaders;
+  private final InterimLeaders interim;
+  private final Map<PartitionId, Long> readySinceMs = new HashMap<>();
+  private final Map<PartitionId, Attempt> attempts = new HashMap<>();
+  private long lookedMs;
+
+  /** The context's revision in which every partition is led by its preferred replica. */
+  private long settledRevision = NEVER;
+
+  /** An attempt, which is not repeated before {@code againMs}. */
+  private record Attempt(long againMs, long backoffMs) {}
+
+  public PreferredLeaderElection(
+      ControllerContext context, PartitionElections partitionElections, StuckLeaders stuckLeaders) {
+    this.context = context;
+    this.partitionElections = partitionElections;
+    this.stuckLeaders = stuckLeaders;
+    interim = new InterimLeaders(context, stuckLeaders);
+    lookedMs = context.nowMs();
+  }
+
+  public void tick() {
+    if (settledRevision == context.revision()
+        || context.nowMs() - lookedMs < context.settings().returnEveryMs()) {
+      return;
+    }
+    lookedMs = context.nowMs();
+    long revision = context.revision();
+    forgetDeletedTopics();
+    interim.look();
+    boolean settled = !interim.isNeeded();
+    int moved = 0;
+    for (TopicImage topic : context.image().topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        Optional<NodeId> wanted = wanted(partition);
+        if (wanted.isEmpty()) {
+          readySinceMs.remove(partition.id());
+          attempts.remove(partition.id());
+          continue;
+        }
+        settled = false;
+        if (moved < context.settings().maxRecordsPerBatch() && isDue(partition, wanted.get())) {
+          moved++;
+          note(partition.id());
+          partitionElections.startPlanned(partition, wanted.get());
+        }
+      }
+    }
+    settledRevision = settled ? revision : NEVER;
+  }
+
+  private boolean isDue(PartitionImage partition, NodeId wanted) {
+    if (!isReady(partition, wanted)) {
+      readySinceMs.remove(partition.id());
+      return false;
+    }
+    long nowMs = context.nowMs();
+    long sinceMs = readySinceMs.computeIfAbsent(partition.id(), _ -> nowMs);
+    Attempt attempt = attempts.get(partition.id());
+    return nowMs - sinceMs >= context.settings().returnAfterMs()
+        && (attempt == null || nowMs >= attempt.againMs);
+  }
+
+  /** The broker that should lead instead of the current leader; empty if none should. */
+  private Optional<NodeId> wanted(PartitionImage partition) {
+    Optional<NodeId> wanted =
+        interim.isNeeded()
+            ? interim.better(partition.id())
+            : Optional.of(partition.preferredLeader());
+    return wanted.filter(node -> !partition.leader().equals(Optional.of(node)));
+  }
+
+  private boolean isReady(PartitionImage partition, NodeId wanted) {
+    return partition.leader().filter(context.image()::isLive).isPresent()
+        && context.canLead(wanted)
+        && partition.inSync().contains(wanted)
+        && !stuckLeaders.couldNotLead(partition.id(), wanted)
+        && !partitionElections.isOpen(partition.id());
+  }
+
+  private void note(PartitionId partition) {
+    readySinceMs.remove(partition);
+    attempts.merge(
+        partition,
+        new Attempt(context.nowMs() + FIRST_BACKOFF_MS, FIRST_BACKOFF_MS),
+        (old, _) -> {
+          long backoffMs = Math.min(LAST_BACKOFF_MS, 2 * old.backoffMs);
+          return new Attempt(context.nowMs() + backoffMs, backoffMs);
+        });
+  }
+
+  private void forgetDeletedTopics() {
+    readySinceMs.keySet().removeIf(id -> context.image().partition(id).isEmpty());
+    attempts.keySet().removeIf(id -> context.image().partition(id).isEmpty());
+  }
+}

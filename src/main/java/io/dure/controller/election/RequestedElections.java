@@ -1,0 +1,109 @@
+package io.dure.controller.election;
+
+import io.dure.base.NodeId;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.PartitionImage;
+import io.dure.metadata.TopicImage;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Elections that a client requests: of the preferred replica, or an unclean one, with which the
+ * remaining replicas of a partition go on without the lost ones. The controller never makes a
+ * replica the leader by itself that may lack committed records, as only an operator can know that
+ * the others will not return.
+ */
+public final class RequestedElections {
+  private final ControllerContext context;
+  private final PartitionElections partitionElections;
+
+  public RequestedElections(ControllerContext context, PartitionElections partitionElections) {
+    this.context = context;
+    this.partitionElections = partitionElections;
+  }
+
+  /**
+   * Runs the requested elections. If no partitions are named, the result contains only those that
+   * needed an election.
+   */
+  public CommandResult.PartitionsDecided elect(Command.ElectLeaders command) {
+    List<CommandResult.PartitionDecision> decided = new ArrayList<>();
+    if (command.partitions().isPresent()) {
+      for (Command.PartitionRef each : command.partitions().get()) {
+        decided.add(
+            new CommandResult.PartitionDecision(
+                each.topic(), each.partition(), elect(each, command.unclean())));
+      }
+      return new CommandResult.PartitionsDecided(decided);
+    }
+    for (TopicImage topic : context.image().topics()) {
+      for (PartitionImage partition : topic.partitions()) {
+        CommandResult.Result result = elect(partition, command.unclean());
+        if (result.error() != WireError.ELECTION_NOT_NEEDED) {
+          decided.add(
+              new CommandResult.PartitionDecision(topic.name(), partition.id().index(), result));
+        }
+      }
+    }
+    return new CommandResult.PartitionsDecided(decided);
+  }
+
+  private CommandResult.Result elect(Command.PartitionRef ref, boolean unclean) {
+    Optional<TopicImage> topic = context.image().topic(ref.topic());
+    if (topic.isEmpty()) {
+      return CommandResult.Result.refused(
+          WireError.UNKNOWN_TOPIC_OR_PARTITION, "No such topic as " + ref.topic());
+    }
+    List<PartitionImage> partitions = topic.get().partitions();
+    if (ref.partition() < 0 || ref.partition() >= partitions.size()) {
+      return CommandResult.Result.refused(
+          WireError.UNKNOWN_TOPIC_OR_PARTITION,
+          "No such partition as " + ref.topic() + "-" + ref.partition());
+    }
+    return elect(partitions.get(ref.partition()), unclean);
+  }
+
+  private CommandResult.Result elect(PartitionImage partition, boolean unclean) {
+    boolean led = partition.leader().filter(context.image()::isLive).isPresent();
+    if (unclean) {
+      return led ? notNeeded("The partition has a leader.") : recover(partition);
+    }
+    if (partition.leader().filter(partition.preferredLeader()::equals).isPresent() && led) {
+      return notNeeded("Leader election not needed for topic partition.");
+    }
+    NodeId preferred = partition.preferredLeader();
+    if (!led
+        || !context.image().isLive(preferred)
+        || !partition.inSync().contains(preferred)
+        || context.isStopping(preferred)) {
+      return notAvailable("The preferred leader was not available.");
+    }
+    if (context.image().isDrained(preferred)) {
+      return notAvailable(
+          "The preferred leader, broker " + preferred.value() + ", is drained or leaves.");
+    }
+    if (!partitionElections.isOpen(partition.id())) {
+      partitionElections.startPlanned(partition);
+    }
+    return CommandResult.Result.DONE;
+  }
+
+  private CommandResult.Result recover(PartitionImage partition) {
+    return partitionElections
+        .recover(partition)
+        .map(why -> CommandResult.Result.refused(WireError.ELIGIBLE_LEADERS_NOT_AVAILABLE, why))
+        .orElse(CommandResult.Result.DONE);
+  }
+
+  private static CommandResult.Result notAvailable(String why) {
+    return CommandResult.Result.refused(WireError.PREFERRED_LEADER_NOT_AVAILABLE, why);
+  }
+
+  private static CommandResult.Result notNeeded(String why) {
+    return CommandResult.Result.refused(WireError.ELECTION_NOT_NEEDED, why);
+  }
+}

@@ -1,0 +1,81 @@
+package io.dure.controller.security;
+
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.state.ControllerContext;
+import io.dure.metadata.MetadataRecord;
+import io.dure.security.Acl;
+import io.dure.security.AclFilter;
+import io.dure.security.AclSet;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Creates and deletes ACLs. */
+public final class AclChanges {
+  /** Bound of the ACLs in one response, as several filters may select the same. */
+  private static final int MAX_SELECTED = 10 * SecurityRecords.MAX_RECORDS;
+
+  /** Bound of the filters in one request that look at all ACLs of a principal, or at all. */
+  private static final int MAX_WITHOUT_NAME = 100;
+
+  /** Bound of those that look at all; each may take some 20 ms. */
+  private static final int MAX_WITHOUT_NAME_AND_PRINCIPAL = 10;
+
+  private final ControllerContext context;
+
+  public AclChanges(ControllerContext context) {
+    this.context = context;
+  }
+
+  public CommandResult create(Command.CreateAcls command) {
+    AclSet acls = context.image().acls();
+    List<MetadataRecord> records = new ArrayList<>();
+    for (Acl acl : new LinkedHashSet<>(command.acls())) {
+      if (!acls.contains(acl)) {
+        records.add(new MetadataRecord.AclCreated(acl));
+      }
+    }
+    return new SecurityRecords(context)
+        .appendOrRefuse(records, new CommandResult.SecurityChanged());
+  }
+
+  public CommandResult delete(Command.DeleteAcls command) {
+    List<AclFilter> filters = command.filters();
+    List<AclFilter> wide = filters.stream().filter(each -> each.name().isEmpty()).toList();
+    if (filters.size() > SecurityRecords.MAX_RECORDS
+        || wide.size() > MAX_WITHOUT_NAME
+        || wide.stream().filter(each -> each.principal().isEmpty()).count()
+            > MAX_WITHOUT_NAME_AND_PRINCIPAL) {
+      return tooMuch(
+          "Too many filters in a single delete operation: at most %d, %d without a resource name, and %d without that and a principal."
+              .formatted(
+                  SecurityRecords.MAX_RECORDS, MAX_WITHOUT_NAME, MAX_WITHOUT_NAME_AND_PRINCIPAL));
+    }
+    AclSet acls = context.image().acls();
+    List<List<Acl>> byFilter = new ArrayList<>();
+    Set<Acl> all = new LinkedHashSet<>();
+    long selected = 0;
+    for (AclFilter filter : filters) {
+      List<Acl> matching = acls.matching(filter);
+      byFilter.add(matching);
+      all.addAll(matching);
+      selected += matching.size();
+      if (all.size() > SecurityRecords.MAX_RECORDS || selected > MAX_SELECTED) {
+        return tooMuch(
+            "Cannot remove more than %d acls in a single delete operation."
+                .formatted(SecurityRecords.MAX_RECORDS));
+      }
+    }
+    return new SecurityRecords(context)
+        .appendOrRefuse(
+            all.stream().<MetadataRecord>map(MetadataRecord.AclDeleted::new).toList(),
+            new CommandResult.AclsDeleted(byFilter));
+  }
+
+  private static CommandResult tooMuch(String text) {
+    return new CommandResult.Refused(CommandResult.Result.refused(WireError.INVALID_REQUEST, text));
+  }
+}

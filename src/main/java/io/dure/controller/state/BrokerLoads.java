@@ -1,0 +1,45 @@
+package io.dure.controller.state;
+
+import io.dure.base.NodeId;
+import io.dure.metadata.PartitionImage;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Number of partitions of which each broker is the preferred leader, and number of replicas that it
+ * holds, over all topics.
+ */
+public final class BrokerLoads {
+  private final Map<NodeId, Integer> leaders = new HashMap<>();
+  private final Map<NodeId, Integer> copies = new HashMap<>();
+
+  public BrokerLoads() {}
+
+  public BrokerLoads(BrokerLoads other) {
+    leaders.putAll(other.leaders);
+    copies.putAll(other.copies);
+  }
+
+  public void add(PartitionImage partition) {
+    add(partition.members());
+  }
+
+  public void add(List<NodeId> replicas) {
+    leaders.merge(replicas.getFirst(), 1, Integer::sum);
+    replicas.forEach(node -> copies.merge(node, 1, Integer::sum));
+  }
+
+  void remove(PartitionImage partition) {
+    leaders.merge(partition.members().getFirst(), -1, Integer::sum);
+    partition.members().forEach(node -> copies.merge(node, -1, Integer::sum));
+  }
+
+  public int leaders(NodeId node) {
+    return leaders.getOrDefault(node, 0);
+  }
+
+  public int copies(NodeId node) {
+    return copies.getOrDefault(node, 0);
+  }
+}

@@ -1,0 +1,115 @@
+package io.dure.controller.state;
+
+import io.dure.base.HeapSize;
+import io.dure.metadata.ClusterImage;
+import io.dure.metadata.ConfigResource;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.QuotaEntity;
+import io.dure.metadata.TopicImage;
+import io.dure.security.Acl;
+import io.dure.security.ScramCredential;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Estimates the heap that the metadata takes on the controller, which has two images and the
+ * buffers of a snapshot. Any broker may become the controller.
+ */
+public final class MetadataSize {
+  private static final int TOPIC_BYTES = 600;
+  private static final int PARTITION_BYTES = 400;
+  private static final int ACL_BYTES = 800;
+  private static final int ENTRY_BYTES = 400;
+
+  /** A text is in two images, and up to four times in the buffers of a snapshot. */
+  private static final int TEXT_COPIES = 6;
+
+  private MetadataSize() {}
+
+  /** The size of an image. Takes time in proportion to its topics, ACLs and other entries. */
+  public static long of(ClusterImage image) {
+    long bytes = (long) image.partitionCount() * PARTITION_BYTES;
+    for (TopicImage topic : image.topics()) {
+      bytes += TOPIC_BYTES + ofText(topic.name()) + ofConfigs("", topic.configs());
+    }
+    for (ConfigResource.Kind kind : ConfigResource.Kind.values()) {
+      for (String name : image.configs().names(kind)) {
+        bytes += ofConfigs(name, image.configs().of(new ConfigResource(kind, name)));
+      }
+    }
+    long[] aclBytes = {0};
+    image.acls().forEach(acl -> aclBytes[0] += of(acl));
+    for (String user : image.credentials().users()) {
+      for (ScramCredential credential : image.credentials().of(user).values()) {
+        bytes += ofCredential(user, Optional.of(credential));
+      }
+    }
+    for (var quotas : image.quotas().all()) {
+      bytes += quotas.values().size() * ofQuota(quotas.entity());
+    }
+    return bytes + aclBytes[0];
+  }
+
+  /** The most by which these records increase the size of the image; negative if it shrinks. */
+  static long growth(ClusterImage image, List<MetadataRecord> records) {
+    return records.stream().mapToLong(record -> growth(image, record)).sum();
+  }
+
+  private static long growth(ClusterImage image, MetadataRecord record) {
+    return switch (record) {
+      case MetadataRecord.TopicCreated r -> TOPIC_BYTES + ofText(r.name());
+      case MetadataRecord.PartitionCreated _ -> PARTITION_BYTES;
+      case MetadataRecord.TopicConfigured r ->
+          ofConfig("", r.key(), r.value())
+              - ofConfig("", r.key(), image.topic(r.topic()).map(t -> t.configs().get(r.key())));
+      case MetadataRecord.ConfigChanged r -> {
+        String name = r.resource().name();
+        var before = Optional.ofNullable(image.configs().of(r.resource()).get(r.key()));
+        yield ofConfig(name, r.key(), r.value()) - ofConfig(name, r.key(), before);
+      }
+      case MetadataRecord.AclCreated r -> of(r.acl());
+      case MetadataRecord.ScramCredentialChanged r ->
+          ofCredential(r.user(), r.credential())
+              - ofCredential(r.user(), image.credentials().of(r.mechanism(), r.user()));
+      case MetadataRecord.QuotaChanged r -> {
+        boolean existed = image.quotas().of(r.entity()).containsKey(r.key());
+        yield ((r.value().isPresent() ? 1 : 0) - (existed ? 1 : 0)) * ofQuota(r.entity());
+      }
+      default -> 0;
+    };
+  }
+
+  private static long ofText(String text) {
+    return TEXT_COPIES * (HeapSize.of(text) - HeapSize.of(""));
+  }
+
+  private static long of(Acl acl) {
+    return ACL_BYTES + ofText(acl.resource().name()) + ofText(acl.principal()) + ofText(acl.host());
+  }
+
+  private static long ofConfigs(String resource, Map<String, String> configs) {
+    long bytes = 0;
+    for (Map.Entry<String, String> each : configs.entrySet()) {
+      bytes += ofConfig(resource, each.getKey(), Optional.of(each.getValue()));
+    }
+    return bytes;
+  }
+
+  private static long ofConfig(String resource, String key, Optional<String> value) {
+    return value
+        .map(text -> ENTRY_BYTES + ofText(resource) + ofText(key) + ofText(text))
+        .orElse(0L);
+  }
+
+  private static long ofCredential(String user, Optional<ScramCredential> credential) {
+    return credential
+        .map(c -> 2 * ENTRY_BYTES + ofText(user) + ofText(c.salt() + c.storedKey() + c.serverKey()))
+        .orElse(0L);
+  }
+
+  private static long ofQuota(QuotaEntity entity) {
+    return 2 * ENTRY_BYTES
+        + entity.parts().stream().mapToLong(part -> ofText(part.name().orElse(""))).sum();
+  }
+}

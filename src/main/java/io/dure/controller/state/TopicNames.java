@@ -1,0 +1,98 @@
+package io.dure.controller.state;
+
+import io.dure.controller.api.CommandResult;
+import io.dure.wire.WireError;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** The rules for topic names, which are those of Apache Kafka. */
+public final class TopicNames {
+  private static final int MAX_LENGTH = 249;
+
+  /** Name of the metadata log, whose folder is named as that of a topic's first partition. */
+  private static final String METADATA = "__cluster_metadata";
+
+  private static final Set<String> INTERNAL =
+      Set.of("__consumer_offsets", "__transaction_state", "__share_group_state");
+
+  private TopicNames() {}
+
+  public static boolean isInternal(String name) {
+    return INTERNAL.contains(name);
+  }
+
+  /** The reason why a topic with that name cannot be created; empty if it can. */
+  public static Optional<CommandResult.Result> refusal(String name, ControllerContext context) {
+    if (name.equals(METADATA)) {
+      return Optional.of(
+          CommandResult.Result.refused(
+              WireError.INVALID_REQUEST, "Creation of internal topic " + name + " is prohibited."));
+    }
+    Optional<String> illegal = illegality(name);
+    if (illegal.isPresent()) {
+      return Optional.of(
+          CommandResult.Result.refused(
+              WireError.INVALID_TOPIC_EXCEPTION, "Topic name is invalid: " + illegal.get()));
+    }
+    if (context.image().topic(name).isPresent()) {
+      return Optional.of(
+          CommandResult.Result.refused(
+              WireError.TOPIC_ALREADY_EXISTS, "Topic '" + name + "' already exists."));
+    }
+    // Topics whose names differ only in '.' and '_' would have the same names in metrics.
+    return context
+        .similarTopic(name)
+        .map(other ->
+            CommandResult.Result.refused(
+                WireError.INVALID_TOPIC_EXCEPTION,
+                "Topic '" + name + "' collides with existing topic: " + other));
+  }
+
+  /** The reason why the name is invalid; empty if it is valid. */
+  public static Optional<String> illegality(String name) {
+    if (name.isEmpty()) {
+      return Optional.of("the empty string is not allowed");
+    }
+    if (name.equals(".") || name.equals("..")) {
+      return Optional.of("'" + name + "' is not allowed");
+    }
+    if (name.length() > MAX_LENGTH) {
+      return Optional.of(
+          "the length of '" + name + "' is longer than the max allowed length " + MAX_LENGTH);
+    }
+    if (!name.chars().allMatch(TopicNames::isLegal)) {
+      return Optional.of(
+          "'"
+              + name
+              + "' contains one or more characters other than ASCII alphanumerics, '.', '_' and"
+              + " '-'");
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isLegal(int c) {
+    return (c >= 'a' && c <= 'z')
+        || (c >= 'A' && c <= 'Z')
+        || (c >= '0' && c <= '9')
+        || c == '.'
+        || c == '_'
+        || c == '-';
+  }
+
+  static String canonical(String name) {
+    return name.replace('.', '_');
+  }
+
+  /** The names that occur more than once. */
+  public static Set<String> repeated(Iterable<String> names) {
+    Set<String> seen = new HashSet<>();
+    Set<String> repeated = new HashSet<>();
+    for (String name : names) {
+      if (!seen.add(name)) {
+        repeated.add(name);
+      }
+    }
+    return repeated;
+  }
+}

@@ -1,0 +1,22 @@
+package io.dure.controller.state;
+
+import io.dure.controller.api.CommandResult;
+
+/**
+ * Records were not appended, because a broker does not support their feature level. It rejects a
+ * command; for the controller's own records it is a broken invariant.
+ */
+public final class UnsupportedLevelException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  private final transient CommandResult.Result rejection;
+
+  UnsupportedLevelException(CommandResult.Result rejection) {
+    super(rejection.toString());
+    this.rejection = rejection;
+  }
+
+  public CommandResult.Result rejection() {
+    return rejection;
+  }
+}

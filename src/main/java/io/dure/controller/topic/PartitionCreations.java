@@ -1,0 +1,133 @@
+package io.dure.controller.topic;
+
+import io.dure.base.MemoryAllowance;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.election.PartitionElections;
+import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.TopicImage;
+import io.dure.metadata.VotingSet;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Adds partitions to topics, with the checks and the error messages of Apache Kafka's controller.
+ */
+public final class PartitionCreations {
+  private final ControllerContext context;
+  private final Assignments assignments;
+
+  public PartitionCreations(ControllerContext context, Assignments assignments) {
+    this.context = context;
+    this.assignments = assignments;
+  }
+
+  public CommandResult.PartitionsCreated create(Command.CreatePartitions command) {
+    Set<String> repeated =
+        TopicNames.repeated(command.topics().stream().map(Command.Growth::topic).toList());
+    List<CommandResult.TopicGrowth> results = new ArrayList<>();
+    long added = 0;
+    for (Command.Growth growth : command.topics()) {
+      Optional<TopicImage> topic = context.image().topic(growth.topic());
+      CommandResult.Result result;
+      if (repeated.contains(growth.topic())) {
+        result = CommandResult.Result.refused(WireError.INVALID_REQUEST, "Duplicate topic name.");
+      } else if (topic.isEmpty()) {
+        result =
+            CommandResult.Result.refused(
+                WireError.UNKNOWN_TOPIC_OR_PARTITION,
+                "The topic '" + growth.topic() + "' does not exist.");
+      } else {
+        added += Math.max(0, growth.totalPartitions() - topic.get().partitions().size());
+        result =
+            added > context.settings().maxPartitionsPerRequest()
+                ? CommandResult.Result.refused(
+                    WireError.POLICY_VIOLATION,
+                    "Excessively large number of partitions per request.")
+                : grow(topic.get(), growth, command.validateOnly());
+      }
+      results.add(new CommandResult.TopicGrowth(growth.topic(), result));
+    }
+    return new CommandResult.PartitionsCreated(results);
+  }
+
+  private CommandResult.Result grow(TopicImage topic, Command.Growth growth, boolean validateOnly) {
+    int has = topic.partitions().size();
+    int more = growth.totalPartitions() - has;
+    if (more == 0) {
+      return CommandResult.Result.refused(
+          WireError.INVALID_PARTITIONS, "Topic already has " + has + " partition(s).");
+    }
+    if (more < 0) {
+      return CommandResult.Result.refused(
+          WireError.INVALID_PARTITIONS,
+          "The topic "
+              + topic.name()
+              + " currently has "
+              + has
+              + " partition(s); "
+              + growth.totalPartitions()
+              + " would not be an increase.");
+    }
+    Optional<CommandResult.Result> tooMany = assignments.refusalOfMore(more);
+    if (tooMany.isPresent()) {
+      return tooMany.get();
+    }
+    return switch (replicasOf(topic, growth, more)) {
+      case Assignments.Outcome.Refused(CommandResult.Result result) -> result;
+      case Assignments.Outcome.Placed(List<List<NodeId>> replicas) -> {
+        List<MetadataRecord> records = records(topic, replicas, growth.assignments().isPresent());
+        Optional<CommandResult.Result> noMemory =
+            context.memoryRejection(MemoryAllowance.Growth.NEW, records);
+        if (noMemory.isEmpty() && !validateOnly) {
+          context.append(records);
+        }
+        yield noMemory.orElse(CommandResult.Result.DONE);
+      }
+    };
+  }
+
+  private Assignments.Outcome replicasOf(TopicImage topic, Command.Growth growth, int more) {
+    int copies = Assignments.copiesOf(topic);
+    Optional<List<List<NodeId>>> assigned = growth.assignments();
+    if (assigned.isEmpty()) {
+      return assignments.place(more, copies, topic.partitions());
+    }
+    if (assigned.get().size() != more) {
+      return new Assignments.Outcome.Refused(
+          CommandResult.Result.refused(
+              WireError.INVALID_REPLICA_ASSIGNMENT,
+              "Attempted to add "
+                  + more
+                  + " additional partition(s), but only "
+                  + assigned.get().size()
+                  + " assignment(s) were specified."));
+    }
+    return assignments.check(assigned.get(), copies);
+  }
+
+  private List<MetadataRecord> records(
+      TopicImage topic, List<List<NodeId>> replicas, boolean byHand) {
+    List<MetadataRecord> records = new ArrayList<>();
+    int asked = topic.partitions().getFirst().askedCopies();
+    for (int i = 0; i < replicas.size(); i++) {
+      PartitionId id = new PartitionId(topic.id(), topic.partitions().size() + i);
+      records.add(new MetadataRecord.PartitionCreated(id, replicas.get(i)));
+      if (byHand) {
+        records.add(new MetadataRecord.PlacedByHand(id, true));
+      } else if (asked > replicas.get(i).size()) {
+        records.add(new MetadataRecord.ReplicationFactorRequested(id, asked));
+      }
+      VotingSet votingSet = context.votingSet(topic.configs(), replicas.get(i));
+      records.addAll(PartitionElections.firstLeader(context.image(), id, votingSet));
+    }
+    return records;
+  }
+}

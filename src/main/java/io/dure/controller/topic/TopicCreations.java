@@ -1,0 +1,213 @@
+package io.dure.controller.topic;
+
+import io.dure.balance.Layout;
+import io.dure.base.MemoryAllowance.Growth;
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.controller.election.PartitionElections;
+import io.dure.controller.state.ControllerContext;
+import io.dure.controller.state.TopicNames;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.TopicSettings;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Creates topics, each in one atomic batch, with the checks and the error messages of Apache
+ * Kafka's controller.
+ */
+public final class TopicCreations {
+  private final ControllerContext context;
+  private final Assignments assignments;
+
+  public TopicCreations(ControllerContext context, Assignments assignments) {
+    this.context = context;
+    this.assignments = assignments;
+  }
+
+  public CommandResult.TopicsCreated create(Command.CreateTopics command) {
+    Set<String> repeated =
+        TopicNames.repeated(command.topics().stream().map(Command.NewTopic::name).toList());
+    long wanted =
+        command.topics().stream()
+            .mapToLong(
+                topic -> Math.max(Math.max(1, topic.partitions()), topic.assignments().size()))
+            .sum();
+    List<CommandResult.TopicCreation> results = new ArrayList<>();
+    for (Command.NewTopic topic : command.topics()) {
+      if (repeated.contains(topic.name())) {
+        results.add(refused(topic, WireError.INVALID_REQUEST, "Duplicate topic name."));
+      } else if (wanted > context.settings().maxPartitionsPerRequest()) {
+        results.add(
+            refused(
+                topic,
+                WireError.POLICY_VIOLATION,
+                "Excessively large number of partitions per request."));
+      } else {
+        results.add(create(topic, command.validateOnly()));
+      }
+    }
+    return new CommandResult.TopicsCreated(results);
+  }
+
+  private static CommandResult.TopicCreation refused(
+      Command.NewTopic topic, WireError error, String message) {
+    return CommandResult.TopicCreation.refused(
+        topic.name(), CommandResult.Result.refused(error, message));
+  }
+
+  private CommandResult.TopicCreation create(Command.NewTopic topic, boolean validateOnly) {
+    Optional<CommandResult.Result> refusal = TopicNames.refusal(topic.name(), context);
+    if (refusal.isPresent()) {
+      return CommandResult.TopicCreation.refused(topic.name(), refusal.get());
+    }
+    if (context.image().topic(topic.id()).isPresent()) {
+      return refused(
+          topic, WireError.INVALID_REQUEST, "Topic id " + topic.id().value() + " is taken.");
+    }
+    return switch (replicasOf(topic)) {
+      case Assignments.Outcome.Refused(CommandResult.Result result) ->
+          CommandResult.TopicCreation.refused(topic.name(), result);
+      case Assignments.Outcome.Placed(List<List<NodeId>> replicas) ->
+          create(topic, replicas, validateOnly);
+    };
+  }
+
+  private CommandResult.TopicCreation create(
+      Command.NewTopic topic, List<List<NodeId>> replicas, boolean validateOnly) {
+    int copies = replicas.getFirst().size();
+    Optional<CommandResult.Result> refusal =
+        TopicSettings.refusal(topic.configs(), copies)
+            .map(reason -> CommandResult.Result.refused(WireError.INVALID_CONFIG, reason))
+            .or(() -> assignments.refusalOfMore(replicas.size()));
+    if (refusal.isPresent()) {
+      return CommandResult.TopicCreation.refused(topic.name(), refusal.get());
+    }
+    List<MetadataRecord> records = records(topic, replicas);
+    // Groups and transactions need their internal topics, however large the metadata is.
+    Optional<CommandResult.Result> rejection =
+        context
+            .levelRejection(records)
+            .or(() ->
+                isInternal(topic)
+                    ? Optional.empty()
+                    : context.memoryRejection(Growth.NEW, records));
+    if (rejection.isPresent()) {
+      return CommandResult.TopicCreation.refused(topic.name(), rejection.get());
+    }
+    if (!validateOnly) {
+      context.append(records);
+    }
+    return new CommandResult.TopicCreation(
+        topic.name(),
+        CommandResult.Result.DONE,
+        topic.id(),
+        replicas.size(),
+        copies,
+        context.inForce(own(topic)));
+  }
+
+  private Assignments.Outcome replicasOf(Command.NewTopic topic) {
+    if (!topic.assignments().isEmpty()) {
+      return manualReplicasOf(topic);
+    }
+    if (topic.replicationFactor() < -1 || topic.replicationFactor() == 0) {
+      return new Assignments.Outcome.Refused(
+          CommandResult.Result.refused(
+              WireError.INVALID_REPLICATION_FACTOR,
+              "Replication factor must be larger than 0, or -1 to use the default value."));
+    }
+    if (topic.partitions() < -1 || topic.partitions() == 0) {
+      return new Assignments.Outcome.Refused(
+          CommandResult.Result.refused(
+              WireError.INVALID_PARTITIONS,
+              "Number of partitions must be larger than 0, or -1 to use the default value."));
+    }
+    int partitions =
+        topic.partitions() == -1 ? context.settings().defaultPartitions() : topic.partitions();
+    int copies = topic.replicationFactor() == -1 ? defaultCopies(topic) : topic.replicationFactor();
+    return assignments.place(partitions, copies, List.of());
+  }
+
+  private int defaultCopies(Command.NewTopic topic) {
+    int known = context.knownBrokers().size();
+    int wanted = Layout.wanted(isInternal(topic), context.settings().defaultReplicationFactor());
+    return Math.max(1, Math.min(wanted, known));
+  }
+
+  private static boolean isInternal(Command.NewTopic topic) {
+    return topic.internal() || TopicNames.isInternal(topic.name());
+  }
+
+  private Assignments.Outcome manualReplicasOf(Command.NewTopic topic) {
+    if (topic.replicationFactor() != -1) {
+      return new Assignments.Outcome.Refused(
+          CommandResult.Result.refused(
+              WireError.INVALID_REQUEST,
+              "A manual partition assignment was specified, but replication factor was not set to"
+                  + " -1."));
+    }
+    if (topic.partitions() != -1) {
+      return new Assignments.Outcome.Refused(
+          CommandResult.Result.refused(
+              WireError.INVALID_REQUEST,
+              "A manual partition assignment was specified, but numPartitions was not set to -1."));
+    }
+    TreeMap<Integer, List<NodeId>> byPartition = new TreeMap<>();
+    for (Command.Assignment assignment : topic.assignments()) {
+      if (byPartition.put(assignment.partition(), assignment.replicas()) != null) {
+        return new Assignments.Outcome.Refused(
+            CommandResult.Result.refused(
+                WireError.INVALID_REPLICA_ASSIGNMENT,
+                "Found multiple manual partition assignments for partition "
+                    + assignment.partition()));
+      }
+    }
+    if (byPartition.firstKey() != 0 || byPartition.lastKey() != byPartition.size() - 1) {
+      return new Assignments.Outcome.Refused(
+          CommandResult.Result.refused(
+              WireError.INVALID_REPLICA_ASSIGNMENT,
+              "partitions should be a consecutive 0-based integer sequence"));
+    }
+    return assignments.check(List.copyOf(byPartition.values()), 0);
+  }
+
+  private static Map<String, String> own(Command.NewTopic topic) {
+    Map<String, String> own = new HashMap<>();
+    topic.configs().forEach((key, value) -> value.ifPresent(text -> own.put(key, text)));
+    return own;
+  }
+
+  private List<MetadataRecord> records(Command.NewTopic topic, List<List<NodeId>> replicas) {
+    List<MetadataRecord> records = new ArrayList<>();
+    Map<String, String> own = own(topic);
+    boolean internal = isInternal(topic);
+    records.add(new MetadataRecord.TopicCreated(topic.id(), topic.name(), internal));
+    boolean byHand = !topic.assignments().isEmpty();
+    if (!byHand && (internal || topic.replicationFactor() == -1)) {
+      records.add(new MetadataRecord.CopiesByDefault(topic.id(), true));
+    }
+    new TreeMap<>(topic.configs())
+        .forEach((key, value) ->
+            records.add(new MetadataRecord.TopicConfigured(topic.id(), key, value)));
+    for (int i = 0; i < replicas.size(); i++) {
+      PartitionId id = new PartitionId(topic.id(), i);
+      records.add(new MetadataRecord.PartitionCreated(id, replicas.get(i)));
+      if (byHand) {
+        records.add(new MetadataRecord.PlacedByHand(id, true));
+      }
+      records.addAll(
+          PartitionElections.firstLeader(
+              context.image(), id, context.votingSet(own, replicas.get(i))));
+    }
+    return records;
+  }
+}

@@ -1,0 +1,73 @@
+package io.dure.controller.election;
+
+import static io.dure.controller.TestCluster.node;
+import static io.dure.controller.TestCluster.nodes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.PartitionId;
+import io.dure.controller.TestCluster;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.ControllerEvent;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A leader that works is kept where nobody else could lead, whatever else it is asked meanwhile.
+ */
+class StuckLeadersTest {
+  private final TestCluster cluster = TestCluster.of(4);
+
+  private PartitionId createWith(Integer... replicas) {
+    cluster.create(
+        new Command.NewTopic(
+            cluster.freshId(),
+            "t",
+            -1,
+            -1,
+            List.of(new Command.Assignment(0, nodes(replicas))),
+            Map.of(),
+            false));
+    return cluster.partition("t", 0).id();
+  }
+
+  private void reportStuck(int leader, PartitionId partition) {
+    cluster.step(
+        new ControllerEvent.CannotLeadReported(
+            node(leader), partition, cluster.partition("t", 0).epoch()));
+  }
+
+  @Test
+  void theProbesOfANewControllerGiveTheLeaderItsTimeToAnswer() {
+    PartitionId id = createWith(2, 3, 4);
+    cluster.gone(3);
+    cluster.gone(4);
+    cluster.pass(5_000, 2);
+    cluster.takeOver(1);
+
+    reportStuck(2, id);
+    cluster.pass(900, 2);
+    reportStuck(2, id);
+    assertThat(cluster.fenceSentTo(2, id)).as("it is only asked").contains(0);
+
+    cluster.pass(100, 2);
+    reportStuck(2, id);
+    assertThat(cluster.fenceSentTo(2, id)).as("it never answers").contains(1);
+  }
+
+  @Test
+  void aLeaderThatAnsweredAnElectionHasAnsweredTheProbeBeforeIt() {
+    PartitionId id = createWith(2, 3, 4);
+    cluster.takeOver(1);
+    cluster.gone(2);
+    cluster.answerFence(4, id, 1, 0, 10);
+    cluster.answerFence(3, id, 1, 0, 11);
+    assertThat(cluster.partition("t", 0).leader()).contains(node(3));
+    cluster.pass(1_000, 3, 4);
+    cluster.gone(4);
+
+    reportStuck(3, id);
+
+    assertThat(cluster.fenceSentTo(3, id)).as("it is only asked").contains(1);
+  }
+}

@@ -1,0 +1,280 @@
+package io.dure.controller.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.base.FeatureRange;
+import io.dure.controller.TestCluster;
+import io.dure.controller.api.Command;
+import io.dure.controller.api.CommandResult;
+import io.dure.metadata.Feature;
+import io.dure.metadata.MetadataCodec;
+import io.dure.metadata.MetadataRecord;
+import io.dure.metadata.QuotaEntity;
+import io.dure.security.Acl;
+import io.dure.security.AclFilter;
+import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import io.dure.security.ResourcePattern;
+import io.dure.security.ResourceType;
+import io.dure.security.ScramCredential;
+import io.dure.security.ScramMechanism;
+import io.dure.wire.WireError;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Commands that change ACLs, credentials and quotas. */
+class SecurityCommandsTest {
+  private static final String FEATURE = "dure.security.version";
+
+  /** The first kind of record that releases before access lists cannot read. */
+  private static final int FIRST_NEW_KIND = 50;
+
+  private static final QuotaEntity ANN =
+      QuotaEntity.of(Map.of(QuotaEntity.Kind.USER, Optional.of("ann")));
+
+  private final TestCluster cluster = TestCluster.of(3);
+
+  private static Acl acl(String topic) {
+    return new Acl(
+        ResourcePattern.literal(ResourceType.TOPIC, topic),
+        "User:ann",
+        Acl.ANY_HOST,
+        AclOperation.READ,
+        PermissionType.ALLOW);
+  }
+
+  private static Command create(Acl... acls) {
+    return new Command.CreateAcls(List.of(acls));
+  }
+
+  private static Command delete(AclFilter... filters) {
+    return new Command.DeleteAcls(List.of(filters));
+  }
+
+  private static Command.CredentialChange set(
+      String user, ScramMechanism mechanism, int iterations) {
+    return new Command.CredentialChange(
+        user,
+        Optional.of(mechanism),
+        Optional.of(new ScramCredential("c2FsdA==", "c3RvcmVk", "c2VydmVy", iterations)));
+  }
+
+  private static Command.CredentialChange remove(String user, ScramMechanism mechanism) {
+    return new Command.CredentialChange(user, Optional.of(mechanism), Optional.empty());
+  }
+
+  private Map<String, CommandResult.Result> alter(Command.CredentialChange... changes) {
+    CommandResult result = cluster.ask(new Command.AlterCredentials(List.of(changes)));
+    return ((CommandResult.CredentialsAltered) result).users();
+  }
+
+  private static Command quota(String key, Optional<Double> value, boolean validateOnly) {
+    return new Command.AlterQuotas(
+        List.of(new Command.QuotaChange(ANN, Map.of(key, value))), validateOnly);
+  }
+
+  private static CommandResult.Result refusal(CommandResult result) {
+    assertThat(result).isInstanceOf(CommandResult.Refused.class);
+    return ((CommandResult.Refused) result).result();
+  }
+
+  private boolean hasNewKinds() {
+    return cluster.log.stream()
+        .anyMatch(record -> MetadataCodec.encode(record)[0] >= FIRST_NEW_KIND);
+  }
+
+  @Test
+  void earlierReleasesCanReadTheLogUntilThereIsAnAccessList() {
+    cluster.create("a", 3, 3);
+    cluster.takeOver(2);
+    cluster.pass(5_000, 1, 2, 3);
+    cluster.ask(delete(AclFilter.ALL));
+    cluster.ask(quota("producer_byte_rate", Optional.of(5.0), true));
+    alter(remove("ann", ScramMechanism.SHA_256));
+
+    assertThat(hasNewKinds()).isFalse();
+    assertThat(cluster.image.features()).doesNotContainKey(FEATURE);
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
+    assertThat(cluster.refusals).isEmpty();
+  }
+
+  @Test
+  void theFirstOneComesWithTheLevelThatKeepsOutWhoCannotReadIt() {
+    int before = cluster.log.size();
+
+    assertThat(cluster.ask(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
+
+    assertThat(cluster.log.subList(before, cluster.log.size()))
+        .containsExactly(
+            new MetadataRecord.FeatureLevelSet(FEATURE, 1),
+            new MetadataRecord.AclCreated(acl("a")));
+    assertThat(cluster.batchSizes.getLast()).isEqualTo(2);
+    cluster.ask(create(acl("b")));
+    assertThat(cluster.batchSizes.getLast()).isEqualTo(1);
+
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
+    assertThat(cluster.refusals.getFirst().reason())
+        .contains("level 1 of dure.security.version", "node 4 at 127.0.0.1:9096")
+        .contains("start it with the release that the others run")
+        .doesNotContain("downgrade");
+  }
+
+  @Test
+  void aBrokerOfAnEarlierReleaseIsNamedEvenIfItIsDead() {
+    cluster.registerAs(4, new UUID(4, 4), TestCluster.allBut(FEATURE));
+    cluster.gone(4);
+    int before = cluster.log.size();
+
+    for (Command command :
+        List.of(
+            create(acl("a")),
+            quota("producer_byte_rate", Optional.of(5.0), false),
+            new Command.AlterCredentials(List.of(set("ann", ScramMechanism.SHA_256, 4_096))))) {
+      CommandResult.Result refusal = refusal(cluster.ask(command));
+      assertThat(refusal.error()).isEqualTo(WireError.UNSUPPORTED_VERSION);
+      assertThat(refusal.message().orElseThrow())
+          .contains("Broker 4 at 127.0.0.1:9096", "./dure broker remove 4");
+    }
+    assertThat(cluster.log).hasSize(before);
+
+    cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
+    assertThat(cluster.ask(create(acl("a")))).isEqualTo(new CommandResult.SecurityChanged());
+  }
+
+  @Test
+  void aclForNetworkNeedsLevelTwoOnEveryBroker() {
+    Acl any = acl("a");
+    var network =
+        new Acl(
+            any.resource(), any.principal(), "10.0.0.0/8", any.operation(), PermissionType.DENY);
+    var features = new ArrayList<>(TestCluster.allBut(FEATURE));
+    features.add(new FeatureRange(FEATURE, 0, 1));
+    cluster.registerAs(4, new UUID(4, 4), features);
+    cluster.gone(4);
+
+    assertThat(cluster.ask(create(any))).isEqualTo(new CommandResult.SecurityChanged());
+    assertThat(refusal(cluster.ask(create(network))).message().orElseThrow())
+        .contains("Broker 4", "ACLs for networks");
+    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
+
+    cluster.ask(new Command.UnregisterBroker(TestCluster.node(4)));
+    assertThat(cluster.ask(create(network))).isEqualTo(new CommandResult.SecurityChanged());
+    cluster.ask(create(acl("b")));
+    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(2);
+  }
+
+  @Test
+  void theLevelIsNeverLowered() {
+    cluster.ask(create(acl("a")));
+    cluster.ask(delete(AclFilter.ALL));
+
+    var down =
+        new Command.UpdateFeatures(List.of(new Command.FeatureUpdate(FEATURE, 0, true)), false);
+    var result = (CommandResult.FeaturesUpdated) cluster.ask(down);
+
+    assertThat(result.features().getFirst().message().orElseThrow()).contains("never lowered");
+    assertThat(cluster.image.level(Feature.SECURITY_VERSION)).isEqualTo(1);
+  }
+
+  @Test
+  void anAclIsCreatedOnceHoweverOftenItIsAskedFor() {
+    cluster.ask(create(acl("a"), acl("a"), acl("b")));
+    int before = cluster.log.size();
+    cluster.ask(create(acl("a"), acl("b")));
+
+    assertThat(cluster.image.acls().size()).isEqualTo(2);
+    assertThat(cluster.log).hasSize(before);
+  }
+
+  @Test
+  void whatTwoFiltersSelectIsDeletedOnceAndToldTwice() {
+    cluster.ask(create(acl("a"), acl("b"), acl("c")));
+
+    var deleted =
+        (CommandResult.AclsDeleted)
+            cluster.ask(
+                delete(AclFilter.of(acl("a")), AclFilter.of(acl("a")), AclFilter.of(acl("x"))));
+
+    assertThat(deleted.byFilter()).containsExactly(List.of(acl("a")), List.of(acl("a")), List.of());
+    assertThat(cluster.image.acls().size()).isEqualTo(2);
+    cluster.takeOver(2);
+    assertThat(cluster.image.acls().contains(acl("a"))).isFalse();
+  }
+
+  @Test
+  void tooMuchAtOnceIsRefusedAsAWhole() {
+    List<Acl> many = new ArrayList<>();
+    for (int i = 0; i <= 10_000; i++) {
+      many.add(acl("t" + i));
+    }
+    assertThat(refusal(cluster.ask(new Command.CreateAcls(many))).error())
+        .isEqualTo(WireError.POLICY_VIOLATION);
+    List<Acl> large = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      large.add(acl("t".repeat(30_000) + i));
+    }
+    assertThat(refusal(cluster.ask(new Command.CreateAcls(large))).error())
+        .isEqualTo(WireError.POLICY_VIOLATION);
+    assertThat(cluster.image.acls().size()).isZero();
+
+    cluster.ask(new Command.CreateAcls(many.subList(0, 10_000)));
+    cluster.ask(create(many.getLast()));
+    assertThat(refusal(cluster.ask(delete(AclFilter.ALL))).message().orElseThrow())
+        .isEqualTo("Cannot remove more than 10000 acls in a single delete operation.");
+    assertThat(cluster.image.acls().size()).isEqualTo(10_001);
+  }
+
+  @Test
+  void aRequestCannotHaveTheControllerSearchForLong() {
+    cluster.ask(create(acl("a")));
+    AclFilter[] filters = new AclFilter[11];
+    Arrays.fill(filters, AclFilter.ALL);
+
+    assertThat(refusal(cluster.ask(delete(filters))).error()).isEqualTo(WireError.INVALID_REQUEST);
+  }
+
+  @Test
+  void eachUserOfARequestSucceedsOrFailsByItself() {
+    Map<String, CommandResult.Result> results =
+        alter(
+            remove("nobody", ScramMechanism.SHA_256),
+            set("ann", ScramMechanism.SHA_256, 4_096),
+            set("twice", ScramMechanism.SHA_256, 4_096),
+            set("twice", ScramMechanism.SHA_512, 4_096),
+            set("low", ScramMechanism.SHA_256, 4_095),
+            set("high", ScramMechanism.SHA_512, 16_385),
+            set("", ScramMechanism.SHA_512, 4_096),
+            new Command.CredentialChange("unknown", Optional.empty(), Optional.empty()));
+
+    assertThat(results.get("ann")).isEqualTo(CommandResult.Result.DONE);
+    assertThat(results.get("nobody").error()).isEqualTo(WireError.RESOURCE_NOT_FOUND);
+    assertThat(results.get("twice").error()).isEqualTo(WireError.DUPLICATE_RESOURCE);
+    assertThat(results.get("low").message()).contains("Too few iterations");
+    assertThat(results.get("high").message()).contains("Too many iterations");
+    assertThat(results.get("").error()).isEqualTo(WireError.UNACCEPTABLE_CREDENTIAL);
+    assertThat(results.get("unknown").error()).isEqualTo(WireError.UNSUPPORTED_SASL_MECHANISM);
+    assertThat(cluster.image.credentials().users()).containsExactly("ann");
+
+    assertThat(alter(remove("ann", ScramMechanism.SHA_256)).get("ann").isDone()).isTrue();
+    assertThat(cluster.image.credentials().users()).isEmpty();
+  }
+
+  @Test
+  void quotasAreSetAndRemovedByKey() {
+    cluster.ask(quota("producer_byte_rate", Optional.of(5.0), false));
+    int before = cluster.log.size();
+    cluster.ask(quota("producer_byte_rate", Optional.of(5.0), false));
+    cluster.ask(quota("consumer_byte_rate", Optional.empty(), false));
+    cluster.ask(quota("producer_byte_rate", Optional.of(6.0), true));
+
+    assertThat(cluster.log).hasSize(before);
+    assertThat(cluster.image.quotas().of(ANN)).containsOnly(Map.entry("producer_byte_rate", 5.0));
+    cluster.ask(quota("producer_byte_rate", Optional.empty(), false));
+    assertThat(cluster.image.quotas().all()).isEmpty();
+  }
+}
