@@ -108,6 +108,16 @@ public final class NodeProbe {
             .allMatch(host -> isComplete(host.replica()));
   }
 
+  /** Whether the node has opened every replica that its image assigns to it. */
+  public static boolean hasOpenedAll(Node node, NodeId self) {
+    long assigned =
+        node.image().topics().stream()
+            .flatMap(topic -> topic.partitions().stream())
+            .filter(partition -> partition.hasMember(self))
+            .count();
+    return node.shards().stream().mapToLong(loop -> loop.hosts().size()).sum() >= assigned;
+  }
+
   private static boolean isComplete(io.dure.replication.Replica replica) {
     return !replica.state().isIncomplete() && !replica.durable().isIncomplete();
   }

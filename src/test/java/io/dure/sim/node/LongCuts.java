@@ -60,7 +60,10 @@ final class LongCuts {
 
   private boolean areAllComplete() {
     return world.nodes().stream()
-        .allMatch(node -> world.isUp(node) && NodeProbe.isComplete(world.sim(node).node()));
+        .allMatch(node ->
+            world.isUp(node)
+                && NodeProbe.hasOpenedAll(world.sim(node).node(), node)
+                && NodeProbe.isComplete(world.sim(node).node()));
   }
 
   boolean happened() {
