@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class DoctorIT {
   }
 
   @Test
+  @Tag("soak")
   void oneOfThreeIsAwayThenTwoThenTheLastIsFrozen() throws Exception {
     try (ClusterFork cluster = ClusterFork.start(3, folder)) {
       await()

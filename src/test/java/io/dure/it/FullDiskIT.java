@@ -73,7 +73,7 @@ class FullDiskIT {
           .get();
 
       List<Integer> acknowledged = new ArrayList<>();
-      Future<RecordMetadata> waiting = fill(producer, acknowledged);
+      Future<RecordMetadata> waiting = fill(cluster.broker(1), producer, acknowledged);
       assertThat(acknowledged).as("most of the volume is used").hasSizeGreaterThan(400);
       assertThat(read(cluster.bootstrap(), 0)).as("reads go on").isEqualTo(acknowledged);
       DureProcess.Said doctor = DureProcess.run(cluster.bootstrap(), "", "doctor", "-o", "json");
@@ -97,17 +97,27 @@ class FullDiskIT {
 
   /** Sends records one by one until one is not acknowledged, and returns its future. */
   private static Future<RecordMetadata> fill(
-      KafkaProducer<byte[], byte[]> producer, List<Integer> acknowledged) throws Exception {
+      BrokerFork broker, KafkaProducer<byte[], byte[]> producer, List<Integer> acknowledged)
+      throws Exception {
     for (int number = 0; ; number++) {
       assertThat(number).as("64 MB hold no more").isLessThan(700);
       Future<RecordMetadata> sent =
           producer.send(new ProducerRecord<>("orders", 0, null, record(number)));
-      try {
-        sent.get(20, TimeUnit.SECONDS);
-        acknowledged.add(number);
-      } catch (TimeoutException e) {
-        return sent;
+      while (!isAcknowledged(sent)) {
+        if (broker.lastWords().contains("the disk is nearly full")) {
+          return sent;
+        }
       }
+      acknowledged.add(number);
+    }
+  }
+
+  private static boolean isAcknowledged(Future<RecordMetadata> sent) throws Exception {
+    try {
+      sent.get(3, TimeUnit.SECONDS);
+      return true;
+    } catch (TimeoutException _) {
+      return false;
     }
   }
 

@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData.SyncGroupRequestAssignment;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,6 +112,7 @@ class GroupScaleIT {
   }
 
   @Test
+  @Tag("soak")
   void aHundredThousandOffsetsOfTenThousandGroupsAreThereSoonAfterAKill(@TempDir Path folder)
       throws Exception {
     try (ClusterFork cluster = ClusterFork.start(1, folder)) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -136,6 +137,7 @@ class HonestCommandsIT {
   }
 
   @Test
+  @Tag("soak")
   void aDeadBrokerIsSeenAlsoWhereItHoldsInternalTopicsOnly(@TempDir Path folder) throws Exception {
     try (ClusterFork three = ClusterFork.start(3, folder)) {
       String first = three.address(1);
@@ -163,7 +165,8 @@ class HonestCommandsIT {
       three.broker(2).kill();
       three.broker(3).kill();
 
-      DureProcess.Said said = DureProcess.run(first, "", "produce", "written", "-m", "b");
+      DureProcess.Said said =
+          DureProcess.runAsTyped(first, "", "produce", "written", "-m", "b", "--timeout", "6000");
 
       assertThat(said.status()).isEqualTo(1);
       assertThat(said.errors()).contains("record 1 was not acknowledged");

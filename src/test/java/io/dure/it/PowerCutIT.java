@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three brokers on a real file system. In each round one is killed and returns, and then all lose
  * the page cache at once, while producers go on. {@code -Drounds=50} has more rounds.
  */
+@Tag("soak")
 class PowerCutIT {
   private static final int ROUNDS = Integer.getInteger("rounds", 2);
   private static final int BROKERS = 3;

@@ -43,6 +43,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -202,6 +203,7 @@ class ReassignmentIT {
   }
 
   @Test
+  @Tag("soak")
   void allReplicasOfALoadedTopicMoveWhileABrokerIsKilled() throws Exception {
     var load = new Load();
     try (load) {

@@ -30,6 +30,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -194,6 +195,7 @@ class TxnOffsetsIT {
    * Each input is copied once, whatever fails, as its offset is part of the output's transaction.
    */
   @Test
+  @Tag("soak")
   void everyInputComesOutOnceWhileBrokersAreKilledInTurn() throws Exception {
     int inputs = 600;
     try (var source = producer("")) {
