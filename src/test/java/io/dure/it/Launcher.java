@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * The commands that start the broker and the command line. {@code ./dev it} passes the packaged
- * program with its start-up caches, started as {@code ./dure} does. Without it, for example in an
+ * program with its start-up caches, with the flags of {@code ./dure}. Without it, for example in an
  * editor, the classes under test are started, which takes three times as long.
  */
 final class Launcher {
@@ -14,7 +14,13 @@ final class Launcher {
 
   /** Returns the command that starts a broker, to which arguments can be added. */
   static List<String> broker() {
-    return of("dure.it.broker", "io.dure.server.Main", "-Xmx256m");
+    List<String> command = new ArrayList<>(of("dure.it.broker", "io.dure.server.Main", "-Xmx256m"));
+    // A test's broker lives for seconds: optimizing compilation would only compete with the test.
+    command.addAll(
+        1,
+        List.of(
+            "-XX:TieredStopAtLevel=1", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining"));
+    return command;
   }
 
   /** Returns the command that starts the command line, to which arguments can be added. */
