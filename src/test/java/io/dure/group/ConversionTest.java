@@ -133,6 +133,10 @@ class ConversionTest {
   }
 
   private WireError commit(GroupAnswer.Joined member) {
+    return commit(member, new OffsetKey("t", TopicId.ZERO, 0));
+  }
+
+  private WireError commit(GroupAnswer.Joined member, OffsetKey key) {
     return answer(
             new GroupCommand.CommitOffsets(
                 "g",
@@ -140,9 +144,7 @@ class ConversionTest {
                 member.generation(),
                 -1,
                 true,
-                List.of(
-                    new GroupCommand.OffsetToCommit(
-                        new OffsetKey("t", TopicId.ZERO, 0), 7, -1, ""))))
+                List.of(new GroupCommand.OffsetToCommit(key, 7, -1, ""))))
         .errors()
         .getFirst();
   }
@@ -282,5 +284,16 @@ class ConversionTest {
     assertThat(sync(leader, PartitionSet.of(T, 0, 1)).error())
         .isEqualTo(WireError.REBALANCE_IN_PROGRESS);
     assertThat(joined(join(leader.memberId())).error()).isEqualTo(WireError.NONE);
+  }
+
+  @Test
+  void classicMemberCannotCommitAPartitionThatANewMemberOwns() {
+    GroupAnswer.Joined member = settled();
+    int epoch = beat("new", 0).memberEpoch();
+    GroupAnswer.Joined mixed = rejoined(member);
+    assertThat(beat("new", epoch).assignment()).contains(PartitionSet.of(T, 1));
+
+    assertThat(commit(mixed, new OffsetKey("t", T, 1))).isEqualTo(WireError.ILLEGAL_GENERATION);
+    assertThat(commit(mixed, new OffsetKey("t", T, 0))).isEqualTo(WireError.NONE);
   }
 }

@@ -1,72 +1,36 @@
 package io.dure.controller.election;
 
-import static io.dure.controller.TestCluster.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.controller.TestCluster;
 import io.dure.controller.api.Command;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Which replicas the controller asks for the epoch that they are fenced for. */
+/** A new controller asks every replica which epoch it has fenced, until the replica responds. */
 class StaleFenceProbesTest {
-  private final TestCluster cluster = TestCluster.of(4);
-
-  private void reassign(Optional<List<NodeId>> replicas) {
-    cluster.ask(
-        new Command.AlterReassignments(List.of(new Command.Reassignment("t", 0, replicas)), true));
-  }
+  private final TestCluster cluster = TestCluster.of(6);
 
   @Test
-  void aBrokerThatIsNoMemberAnyMoreIsNotAsked() {
-    cluster.create(
-        new Command.NewTopic(
-            cluster.freshId(),
-            "t",
-            -1,
-            -1,
-            List.of(new Command.Assignment(0, nodes(1, 2, 3))),
-            Map.of(),
-            false));
+  void replicaThatMissedAnElectionIsProbedAfterIt() {
+    var replicas = List.of(new Command.Assignment(0, TestCluster.nodes(2, 3, 4, 5, 6)));
+    cluster.create(new Command.NewTopic(cluster.freshId(), "t", -1, -1, replicas, Map.of(), false));
     PartitionId id = cluster.partition("t", 0).id();
-    reassign(Optional.of(nodes(1, 2, 4)));
-    assertThat(cluster.fenceSentTo(4, id)).contains(0);
-    reassign(Optional.empty());
-    cluster.fences.clear();
-
-    cluster.pass(1_000, 2, 3, 4);
-
-    assertThat(cluster.fences).isEmpty();
-  }
-
-  /** It may have been fenced for a later epoch, by a controller that died with it. */
-  @Test
-  void aBrokerThatReturnsDuringAnElectionIsAskedUntilItAnswersThoughTheElectionIsOver() {
-    cluster.create(
-        new Command.NewTopic(
-            cluster.freshId(),
-            "t",
-            -1,
-            -1,
-            List.of(new Command.Assignment(0, nodes(2, 3, 4))),
-            Map.of(),
-            false));
-    PartitionId id = cluster.partition("t", 0).id();
+    cluster.takeOver(1);
     cluster.gone(2);
-    cluster.answerFence(3, id, 1, 0, 10);
-    cluster.register(2);
-    cluster.answerFence(4, id, 1, 0, 10);
-    assertThat(cluster.partition("t", 0).epoch()).isEqualTo(1);
+    cluster.pass(1_000, 3, 4, 5, 6);
+    for (int node = 3; node <= 5; node++) {
+      cluster.answerFence(node, id, 1, 0, 10);
+    }
+    cluster.pass(2_000, 3, 4, 5, 6);
+    assertThat(cluster.partition("t", 0).leader()).isPresent();
     cluster.fences.clear();
 
-    cluster.pass(1_000, 1, 2, 3, 4);
-    assertThat(cluster.fenceSentTo(2, id)).contains(1);
+    cluster.pass(1_000, 3, 4, 5, 6);
 
-    cluster.answerFence(2, id, 7, 0, 10);
-    assertThat(cluster.fenceSentTo(3, id)).as("an election of its epoch begins").contains(7);
+    assertThat(cluster.fenceSentTo(6, id)).contains(1);
+    assertThat(cluster.fenceSentTo(5, id)).isEmpty();
   }
 }

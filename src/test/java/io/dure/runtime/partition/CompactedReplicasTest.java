@@ -265,4 +265,33 @@ class CompactedReplicasTest {
                 responder.compactor()))
         .isPresent();
   }
+
+  @Test
+  void activeSegmentIsRepairedFromReplicasThatHaveCompactedIt() {
+    var cluster = new CompactedCluster("t");
+    cluster.setTopicConfig("segment.ms", "3600000");
+    cluster.put("key", "old");
+    cluster.put("key", "new");
+    cluster.nodes.runForMs(3_000);
+    for (NodeId node : new NodeId[] {ONE, THREE}) {
+      cluster
+          .nodes
+          .sim(node)
+          .loop()
+          .execute(() -> cluster.host(node).groupCommitLog().rollIfActive(0));
+    }
+    cluster.nodes.runUntil(
+        "the other replicas have compacted the segment",
+        60_000,
+        () -> cluster.log(ONE).cleanedEnd() == 2 && cluster.log(THREE).cleanedEnd() == 2);
+    assertThat(cluster.log(TWO).cleanedEnd()).isZero();
+
+    cluster.nodes.disk(TWO).flipBit("t-0/00000000000000000000.log", 70, 1);
+
+    cluster.nodes.runUntil(
+        "the damage is found", 60_000, () -> !cluster.log(TWO).repair().damages().isEmpty());
+    cluster.nodes.runUntil(
+        "the damage is repaired", 90_000, () -> cluster.log(TWO).repair().damages().isEmpty());
+    cluster.assertServesCommittedValues(TWO);
+  }
 }

@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.runtime.partition.api.Partitions.AppendOutcome;
 import io.dure.runtime.partition.api.Partitions.Failure;
+import io.dure.runtime.settings.NodeSettings;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimClient.Pending;
 import io.dure.sim.SimCluster;
@@ -176,5 +177,37 @@ class FailedReplicaTest {
     assertThat(failures(failing)).extracting(Failure::folder).containsExactly("t-0");
     client.produceUntilCommitted(other, "after");
     commit(partition, "after");
+  }
+
+  @Test
+  void replicaThatIsDamagedWhereItTruncatesCopiesTheLogAgain() {
+    String segment = "t-0/00000000000000000000.log";
+    PartitionId partition = topic("t");
+    commit(partition, "before");
+    cluster.runForMs(1_000);
+    NodeId former = leader(partition);
+    cluster.voters().stream()
+        .filter(node -> !node.equals(former))
+        .forEach(node -> cluster.cut(former, node));
+    client.send(former, partition, "uncommitted");
+    cluster.runUntil(
+        "another replica leads",
+        20_000,
+        () ->
+            cluster.voters().stream()
+                .anyMatch(node -> !node.equals(former) && leads(node, partition)));
+    cluster.runForMs(2 * NodeSettings.REST_MS); // the log forgets the positions of its appends
+    commit(partition, "after");
+    cluster.disk(former).flipBit(segment, 26, 1); // the first batch now claims offsets 0 to 2
+
+    cluster.mendAll();
+
+    cluster.runUntil("the preferred replica leads again", 60_000, () -> leads(former, partition));
+    assertThat(failures(former)).isEmpty();
+    assertThat(client.values(former, partition)).isEqualTo(committed);
+  }
+
+  private boolean leads(NodeId node, PartitionId partition) {
+    return client.leader(partition).equals(Optional.of(node));
   }
 }

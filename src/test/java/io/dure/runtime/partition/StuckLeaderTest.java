@@ -184,4 +184,24 @@ class StuckLeaderTest {
     assertThat(cluster.runUntil("it begins anew", 2_000, () -> !begins.isEmpty()))
         .isGreaterThan(ReplicaSettings.DEFAULT.recordsTimeoutMs() - 50);
   }
+
+  @Test
+  void leaderOfUnopenedEpochIsReplacedAfterItsProducerHasTimedOut() {
+    PartitionId partition = partition();
+    NodeId former = client.awaitLeader(partition);
+    cluster.kill(former);
+    cluster.lose(message ->
+        message instanceof PeerMessage.Replication(var id, ReplicaMessage.Acked _)
+            && id.equals(partition));
+    cluster.runUntil(
+        "another replica is elected",
+        10_000,
+        () -> image(partition).leader().filter(node -> !node.equals(former)).isPresent());
+    cluster.runForMs(500);
+    PartitionImage elected = image(partition);
+
+    client.until(client.send(elected.leader().orElseThrow(), partition, SimClient.batch("a"), 500));
+
+    cluster.runUntil("a new epoch", 10_000, () -> image(partition).epoch() > elected.epoch());
+  }
 }

@@ -104,6 +104,16 @@ class CleanShutdownTest {
     assertThat(start().stoppedCleanly()).isFalse();
   }
 
+  @Test
+  void durableEndIsKeptWhenALaterEpochIsAdopted() {
+    ReplicaStates states = start();
+    states.persist(PARTITION, new ReplicaState(3, 3), 500, Runnable::run, () -> {});
+    states.persist(PARTITION, new ReplicaState(4, 3), Runnable::run, () -> {});
+    stop(states);
+
+    assertThat(start().leastEnd(PARTITION)).isEqualTo(500);
+  }
+
   private ReplicaStates start() {
     return ReplicaStates.open(
         disk,

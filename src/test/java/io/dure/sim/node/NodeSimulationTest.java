@@ -14,13 +14,12 @@ import org.junit.jupiter.api.Test;
 class NodeSimulationTest {
   private static final int SEEDS = 200;
 
-  /** They found something once, and are run always. */
+  /**
+   * Seeds that found defects for which there is no scripted test. Do not add to them: a seed takes
+   * another course whenever the schedule changes.
+   */
   private static final long[] ONCE_FAILED = {
-    188, 1062, 2741, 20168, 831113, 841327, 900049, 900868, 910430, 910588, 910613, 952037, 983526,
-    1301080, 9100003, 9100031, 9200163, 9600007, 17000038, 17000327, 17000346, 17000587, 17001489,
-    18000028, 18000194, 19000171, 70080016, 80001147, 81000185, 82002911, 82004313, 84003958,
-    85000323, 85000367, 85000910, 85001019, 85003510, 85004247, 86000276, 87000003, 88000663,
-    89003147, 90000584, 90004906, 91000696
+    1062, 2741, 910430, 910588, 9100003, 9100031, 9200163, 9600007, 18000028
   };
 
   private final NodeSimulation simulation = new NodeSimulation();
