@@ -76,6 +76,7 @@ class ArchitectureTest {
               "request",
               "quota",
               "forward",
+              "admin",
               "security",
               "config",
               "coordinator",
@@ -124,11 +125,13 @@ class ArchitectureTest {
     arrows.put("pki", Set.of());
     arrows.put("config", Set.of("base"));
     arrows.put("console", Set.of("base", "security", "metadata", "rpc", "doctor"));
-    arrows.put("server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "pki")));
+    arrows.put(
+        "server", union(DATA, PROTOCOL, SHELL, Set.of("config", "console", "doctor", "pki")));
     // No package may use compat, so that it can be deleted.
-    arrows.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console")));
+    arrows.put("compat", union(DATA, PROTOCOL, SHELL, Set.of("console", "doctor")));
     // The command line is a client like any other: the launcher starts brokers, not it.
-    arrows.put("cli", Set.of("base", "config", "security", "doctor", "pki"));
+    arrows.put(
+        "cli", Set.of("base", "codec", "wire", "rpc", "config", "security", "doctor", "pki"));
     return arrows;
   }
 

@@ -75,9 +75,7 @@ final class DiskUsageBalancer {
   private void exchange(Exchange exchange, int full, int empty) {
     Reason reason =
         Reason.of(
-            Reason.Kind.DISK_UNEVEN,
-            "broker %d holds %d MB and broker %d holds %d MB",
-            "브로커 %d에는 %d MB, 브로커 %d에는 %d MB가 있습니다",
+            Reason.Code.DISK_UNEVEN,
             draft.number(full),
             draft.disk(full) >> 20,
             draft.number(empty),

@@ -122,9 +122,7 @@ final class LeaderBalancer {
   private void handOn(int most, int least, int[] via, int atMost) {
     Reason reason =
         Reason.of(
-            Reason.Kind.LEADERS_UNEVEN,
-            "broker %d leads %d partitions and broker %d leads %d",
-            "브로커 %d은(는) 파티션 %d개, 브로커 %d은(는) %d개의 리더입니다",
+            Reason.Code.LEADERS_UNEVEN,
             draft.number(most),
             draft.leads(most),
             draft.number(least),
@@ -186,9 +184,7 @@ final class LeaderBalancer {
   private void evenTopic(int p, int back, int from, int to) {
     Reason reason =
         Reason.of(
-            Reason.Kind.LEADERS_UNEVEN,
-            "of %s broker %d leads %d partitions and broker %d leads %d",
-            "%s에서 브로커 %d은(는) 파티션 %d개, 브로커 %d은(는) %d개의 리더입니다",
+            Reason.Code.TOPIC_LEADERS_UNEVEN,
             draft.partition(p).topic(),
             draft.number(from),
             draft.topicLeads(draft.topicOf(p), from),
@@ -247,9 +243,7 @@ final class LeaderBalancer {
     }
     Reason reason =
         Reason.of(
-            Reason.Kind.TRAFFIC_UNEVEN,
-            "the leaders on broker %d take in %d kB/s and those on broker %d take in %d kB/s",
-            "브로커 %d의 리더에는 %d kB/s, 브로커 %d의 리더에는 %d kB/s가 들어옵니다",
+            Reason.Code.TRAFFIC_UNEVEN,
             draft.number(busy),
             draft.traffic(busy) >> 10,
             draft.number(idle),

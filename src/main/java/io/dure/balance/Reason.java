@@ -1,28 +1,31 @@
 package io.dure.balance;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
- * Why a partition is moved: a kind for programs, and a text for people.
+ * Why a partition is moved.
  *
- * @param korean {@code text} in Korean
+ * @param values for the placeholders in the code's text, which the package {@code doctor} has
  */
-public record Reason(Kind kind, String text, String korean) {
-  /** The kinds, most urgent first. */
-  public enum Kind {
+public record Reason(Code code, List<String> values) {
+  /** The names are part of the admin API. */
+  public enum Code {
     LOST,
     DECOMMISSIONED,
+    DECOMMISSIONED_WITHOUT_TARGET,
     COPIES_MISSING,
     RACK,
     TOPIC_UNEVEN,
+    TOPIC_EXCHANGE,
     COPIES_UNEVEN,
     DISK_UNEVEN,
     LEADERS_UNEVEN,
+    TOPIC_LEADERS_UNEVEN,
     TRAFFIC_UNEVEN
   }
 
-  /**
-   * @param text a format string for {@code values}, as {@code korean} is
-   */
-  static Reason of(Kind kind, String text, String korean, Object... values) {
-    return new Reason(kind, text.formatted(values), korean.formatted(values));
+  static Reason of(Code code, Object... values) {
+    return new Reason(code, Stream.of(values).map(String::valueOf).toList());
   }
 }

@@ -93,9 +93,7 @@ final class ReplicaCountBalancer {
       }
       Reason reason =
           Reason.of(
-              Reason.Kind.TOPIC_UNEVEN,
-              "of %s broker %d has %d copies and broker %d has %d",
-              "%s의 복제본이 브로커 %d에 %d개, 브로커 %d에 %d개 있습니다",
+              Reason.Code.TOPIC_UNEVEN,
               draft.partition(p).topic(),
               draft.number(from),
               draft.topicCopies(topic, from),
@@ -112,15 +110,7 @@ final class ReplicaCountBalancer {
     if (p < 0) {
       return false;
     }
-    move(
-        p,
-        from,
-        to,
-        Reason.of(
-            Reason.Kind.TOPIC_UNEVEN,
-            "in exchange for a copy of another topic, of which broker %d has too many",
-            "브로커 %d에 너무 많은 다른 토픽의 복제본과 맞바꿉니다",
-            draft.number(to)));
+    move(p, from, to, Reason.of(Reason.Code.TOPIC_EXCHANGE, draft.number(to)));
     return true;
   }
 
@@ -146,9 +136,7 @@ final class ReplicaCountBalancer {
           from,
           to,
           Reason.of(
-              Reason.Kind.COPIES_UNEVEN,
-              "broker %d has %d copies and broker %d has %d",
-              "복제본이 브로커 %d에 %d개, 브로커 %d에 %d개 있습니다",
+              Reason.Code.COPIES_UNEVEN,
               draft.number(from),
               draft.copies(from),
               draft.number(to),

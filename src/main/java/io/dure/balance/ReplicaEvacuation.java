@@ -32,29 +32,21 @@ final class ReplicaEvacuation {
       if (draft.standing(from).isLeaving()) {
         int to = best(p, from);
         if (to >= 0) {
+          boolean isLost = draft.standing(from) == BrokerDuty.LOST;
           draft.replace(
-              p, from, to, leaves(from, "its copies are made on others", "복제본을 다른 브로커에 만듭니다"));
+              p,
+              from,
+              to,
+              Reason.of(
+                  isLost ? Reason.Code.LOST : Reason.Code.DECOMMISSIONED, draft.number(from)));
         } else if (draft.standing(from) == BrokerDuty.DECOMMISSIONED
             && draft.replicas(p).length > 1) {
           // A lost broker may return with its replica; a decommissioned one will not.
           draft.drop(
-              p,
-              from,
-              leaves(from, "no other broker is left for its copy", "복제본을 맡을 다른 브로커가 없습니다"));
+              p, from, Reason.of(Reason.Code.DECOMMISSIONED_WITHOUT_TARGET, draft.number(from)));
         }
       }
     }
-  }
-
-  private Reason leaves(int broker, String so, String soInKorean) {
-    boolean lost = draft.standing(broker) == BrokerDuty.LOST;
-    return Reason.of(
-        lost ? Reason.Kind.LOST : Reason.Kind.DECOMMISSIONED,
-        lost ? "broker %d is dead: %s" : "broker %d is to be emptied: %s",
-        lost ? "브로커 %1$d의 소식이 끊겼습니다: %3$s" : "브로커 %1$d을(를) 비웁니다: %3$s",
-        draft.number(broker),
-        so,
-        soInKorean);
   }
 
   private void grow(int p) {
@@ -64,15 +56,7 @@ final class ReplicaEvacuation {
       if (to < 0) {
         return;
       }
-      draft.add(
-          p,
-          to,
-          Reason.of(
-              Reason.Kind.COPIES_MISSING,
-              "%d of the %d copies that are wanted are there",
-              "있어야 할 복제본 %2$d개 가운데 %1$d개만 있습니다",
-              draft.replicas(p).length,
-              wanted));
+      draft.add(p, to, Reason.of(Reason.Code.COPIES_MISSING, draft.replicas(p).length, wanted));
     }
   }
 
@@ -81,15 +65,7 @@ final class ReplicaEvacuation {
       if (draft.isOn(p, from) && draft.sharesRack(p, from, from)) {
         int to = best(p, from);
         if (to >= 0 && !draft.sharesRack(p, from, to)) {
-          draft.replace(
-              p,
-              from,
-              to,
-              Reason.of(
-                  Reason.Kind.RACK,
-                  "two copies are in rack %s while another rack has none",
-                  "랙 %s에 복제본이 둘인데 하나도 없는 랙이 있습니다",
-                  draft.rackName(from)));
+          draft.replace(p, from, to, Reason.of(Reason.Code.RACK, draft.rackName(from)));
         }
       }
     }

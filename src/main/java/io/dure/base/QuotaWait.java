@@ -1,12 +1,8 @@
 package io.dure.base;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * How long clients that share a quota had to wait on one broker, within the last ten minutes.
@@ -31,47 +27,6 @@ public record QuotaWait(
 
   public QuotaWait {
     target = Map.copyOf(target);
-  }
-
-  /** Reads what a broker has written; empty if it cannot be understood. */
-  public static Optional<QuotaWait> read(String text) {
-    Map<String, String> fields = new HashMap<>();
-    try {
-      for (String field : text.split("&", -1)) {
-        int equals = field.indexOf('=');
-        fields.put(
-            field.substring(0, equals),
-            URLDecoder.decode(field.substring(equals + 1), StandardCharsets.UTF_8));
-      }
-      Map<String, String> target = new HashMap<>(fields);
-      target.keySet().retainAll(List.of("user", "client-id", "ip"));
-      return Optional.of(
-          new QuotaWait(
-              PrintableText.escape(fields.getOrDefault("client", "")),
-              fields.getOrDefault("quota", ""),
-              Double.parseDouble(fields.getOrDefault("limit", "")),
-              target,
-              Long.parseLong(fields.getOrDefault("waitedMs", "")),
-              Long.parseLong(fields.getOrDefault("overForMs", ""))));
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      return Optional.empty();
-    }
-  }
-
-  /** One line for the old resources. */
-  public String text() {
-    var text =
-        new StringBuilder(
-            "client=%s&quota=%s&limit=%s&waitedMs=%d&overForMs=%d"
-                .formatted(
-                    java.net.URLEncoder.encode(client, StandardCharsets.UTF_8),
-                    quota,
-                    limit,
-                    waitedMs,
-                    overForMs));
-    target.forEach((kind, name) ->
-        text.append("&" + kind + "=" + java.net.URLEncoder.encode(name, StandardCharsets.UTF_8)));
-    return text.toString();
   }
 
   /**

@@ -1,12 +1,11 @@
 package io.dure.broker;
 
 import io.dure.base.Rng;
+import io.dure.broker.admin.AdminApi;
+import io.dure.broker.admin.ClusterReports;
+import io.dure.broker.admin.EarlierAdminRequests;
 import io.dure.broker.config.AlterConfigsApi;
-import io.dure.broker.config.DescribeAuthoritiesHandler;
-import io.dure.broker.config.DescribeBalanceApi;
 import io.dure.broker.config.DescribeConfigsHandler;
-import io.dure.broker.config.DescribeJoinTokenHandler;
-import io.dure.broker.config.DescribeNodeHandler;
 import io.dure.broker.config.IncrementalAlterConfigsHandler;
 import io.dure.broker.config.ListConfigResourcesHandler;
 import io.dure.broker.config.StoreReloads;
@@ -43,7 +42,6 @@ import io.dure.broker.replica.ListPartitionReassignmentsHandler;
 import io.dure.broker.replica.UnregisterBrokerApi;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.Cluster;
-import io.dure.broker.request.Handler;
 import io.dure.broker.request.InternalTopics;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.AlterCredentialsApi;
@@ -78,14 +76,13 @@ import io.dure.broker.txn.RemoteTransactionVerifier;
 import io.dure.broker.txn.TxnShards;
 import io.dure.broker.txn.WriteTxnMarkersHandler;
 import io.dure.runtime.partition.api.Partitions;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The table of all APIs that a broker serves, each with its handler.
  *
  * @param dispatcher serves the table
+ * @param reports the state that this node reports to other nodes
  * @param telemetry metrics that clients push
  * @param authorization what clients may do
  * @param accessLog what clients were denied
@@ -93,6 +90,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
  */
 public record ApiHandlers(
     Dispatcher dispatcher,
+    ClusterReports reports,
     ClientTelemetry telemetry,
     Authorization authorization,
     AccessLog accessLog,
@@ -120,7 +118,10 @@ public record ApiHandlers(
     var authorization = new Authorization(broker.authorizer(), cluster, accessLog);
     var quotas = new ClientQuotas(cluster, broker.quotaWindow(), broker.clock(), broker.home());
 
-    Dispatcher.Builder table = Dispatcher.builder(broker.blocking());
+    var reports =
+        new ClusterReports(cluster, partitions, broker.status(), broker.home(), broker.blocking());
+    var admin = new AdminApi(reports, broker.joinTokens(), broker.authorities(), broker.blocking());
+    Dispatcher.Builder table = Dispatcher.builder(broker.blocking()).admin(admin);
     // Records
     table
         .on(ApiKeys.PRODUCE, new ProduceHandler(cluster, partitions, settings, verifier))
@@ -167,9 +168,13 @@ public record ApiHandlers(
         .on(ApiKeys.LIST_TRANSACTIONS, new ListTransactionsHandler(transactions, cluster))
         .on(ApiKeys.DESCRIBE_PRODUCERS, new DescribeProducersHandler(cluster, partitions));
     // Settings
+    var configs =
+        new DescribeConfigsHandler(cluster, settings.started(), broker.configs(), broker.loggers());
     var reloads = new StoreReloads(cluster.self(), broker.tlsStores(), broker.blocking());
     table
-        .on(ApiKeys.DESCRIBE_CONFIGS, describeConfigs(broker, quotas))
+        .on(
+            ApiKeys.DESCRIBE_CONFIGS,
+            EarlierAdminRequests.load().intercept(configs, admin, cluster))
         .on(
             ApiKeys.ALTER_CONFIGS,
             reloads.replacing(ForwardingHandler.of(new AlterConfigsApi(), cluster)))
@@ -228,42 +233,11 @@ public record ApiHandlers(
         .on(ApiKeys.EXPIRE_DELEGATION_TOKEN, DelegationTokenApis::expire)
         .on(ApiKeys.DESCRIBE_DELEGATION_TOKEN, DelegationTokenApis::describe);
     return new ApiHandlers(
-        table.build(cluster, authorization, quotas), telemetry, authorization, accessLog, quotas);
-  }
-
-  /**
-   * Serves DescribeConfigs. Resources of type 0, which Kafka does not use, describe the balancer
-   * and single nodes, and have join tokens and certificate authorities.
-   */
-  private static Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> describeConfigs(
-      BrokerServices broker, ClientQuotas quotas) {
-    Cluster cluster = broker.cluster();
-    var settings =
-        new DescribeConfigsHandler(
-            cluster, broker.settings().started(), broker.configs(), broker.loggers());
-    Handler<DescribeConfigsRequestData, DescribeConfigsResponseData> balance =
-        ForwardingHandler.of(new DescribeBalanceApi(), cluster);
-    var node =
-        new DescribeNodeHandler(
-            cluster,
-            broker.partitions(),
-            quotas::recentWaits,
-            broker.openToAll(),
-            broker.memory()::shares);
-    var joinToken = new DescribeJoinTokenHandler(broker.joinTokens(), broker.blocking());
-    var authorities = new DescribeAuthoritiesHandler(broker.authorities(), broker.blocking());
-    return (request, context, reply) -> {
-      if (DescribeBalanceApi.isAsked(request)) {
-        balance.handle(request, context, reply);
-      } else if (DescribeNodeHandler.isAsked(request)) {
-        node.handle(request, context, reply);
-      } else if (DescribeJoinTokenHandler.isAsked(request)) {
-        joinToken.handle(request, context, reply);
-      } else if (DescribeAuthoritiesHandler.isAsked(request)) {
-        authorities.handle(request, context, reply);
-      } else {
-        settings.handle(request, context, reply);
-      }
-    };
+        table.build(cluster, authorization, quotas),
+        reports,
+        telemetry,
+        authorization,
+        accessLog,
+        quotas);
   }
 }

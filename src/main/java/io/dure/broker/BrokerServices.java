@@ -13,6 +13,7 @@ import io.dure.broker.request.JoinTokens;
 import io.dure.broker.request.Loggers;
 import io.dure.broker.request.TlsStores;
 import io.dure.group.GroupSettings;
+import io.dure.rpc.NodeStatus;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.loop.MemoryAccounts;
 import io.dure.runtime.metadata.MetadataStatus;
@@ -32,7 +33,7 @@ import java.util.function.Supplier;
  * @param telemetryMaxBytes limit for one push of client metrics, as sent (possibly compressed)
  * @param audit records requests that may lose records, with the client
  * @param authorizer the rules for access lists; empty if everybody may do everything
- * @param openToAll addresses at which everybody on other machines may do everything
+ * @param status of this node; may block
  * @param joinTokens empty unless the node is secure ({@code --secure})
  * @param quotaWindow how much of its quota a client may use at once
  * @param home the event loop that owns producer ids and client metrics
@@ -51,7 +52,7 @@ public record BrokerServices(
     Loggers loggers,
     Audit audit,
     Optional<Authorizer> authorizer,
-    List<String> openToAll,
+    Supplier<NodeStatus> status,
     Optional<JoinTokens> joinTokens,
     CertificateAuthorities authorities,
     TlsStores tlsStores,

@@ -1,8 +1,8 @@
 package io.dure.broker;
 
 import io.dure.base.Rng;
+import io.dure.broker.admin.BalanceReports;
 import io.dure.broker.config.AlterConfigsApi;
-import io.dure.broker.config.DescribeBalanceApi;
 import io.dure.broker.config.IncrementalAlterConfigsApi;
 import io.dure.broker.config.UpdateFeaturesApi;
 import io.dure.broker.forward.ControllerForwarder;
@@ -22,6 +22,7 @@ import io.dure.broker.topic.DeleteTopicsApi;
 import io.dure.broker.txn.AllocateProducerIdsApi;
 import io.dure.controller.api.Command;
 import io.dure.controller.api.CommandResult;
+import io.dure.rpc.AdminRequest.DescribeBalance;
 import io.dure.rpc.PeerRequest.ChangeJoinToken;
 import io.dure.runtime.peer.RequestHandlers;
 import io.dure.runtime.peer.RpcHandler;
@@ -63,7 +64,6 @@ public final class ControllerRequestHandler implements RpcHandler {
     serve(new IncrementalAlterConfigsApi());
     serve(new AlterConfigsApi());
     serve(new UpdateFeaturesApi());
-    serve(new DescribeBalanceApi());
     serve(new CreateAclsApi());
     serve(new DeleteAclsApi());
     serve(new AlterCredentialsApi());
@@ -78,6 +78,12 @@ public final class ControllerRequestHandler implements RpcHandler {
   @Override
   public void registerWith(RequestHandlers handlers) {
     RpcHandler.super.registerWith(handlers);
+    handlers.register(
+        DescribeBalance.class,
+        (_, respond) ->
+            controller.accept(
+                new Command.DescribeBalance(),
+                it -> respond.accept(it.flatMap(BalanceReports::of))));
     handlers.register(
         ChangeJoinToken.class,
         (request, respond) ->

@@ -1,6 +1,7 @@
 package io.dure.broker;
 
 import io.dure.base.Check;
+import io.dure.broker.admin.AdminApi;
 import io.dure.broker.quota.ClientQuotas;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
@@ -13,6 +14,8 @@ import io.dure.broker.request.RequestContext;
 import io.dure.broker.security.Authorization;
 import io.dure.runtime.loop.Loop;
 import io.dure.runtime.peer.RpcHandler;
+import io.dure.wire.AdminFrame;
+import io.dure.wire.ClientCall;
 import io.dure.wire.Request;
 import io.dure.wire.RequestSink;
 import io.dure.wire.Responder;
@@ -51,14 +54,17 @@ public final class Dispatcher implements RequestSink {
   private static final int LOOK_EVERY_MS = 20;
 
   private final Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers;
+  private final Optional<AdminApi> admin;
   private final Authorization authorization;
   private final ClientQuotas quotas;
 
   private Dispatcher(
       Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers,
+      Optional<AdminApi> admin,
       Authorization authorization,
       ClientQuotas quotas) {
     this.handlers = Collections.unmodifiableMap(new EnumMap<>(handlers));
+    this.admin = admin;
     this.authorization = authorization;
     this.quotas = quotas;
   }
@@ -93,19 +99,58 @@ public final class Dispatcher implements RequestSink {
       return;
     }
     Check.that(request.loop() instanceof Loop, "a connection lives on an event loop");
-    serve(handler, request, responder, 0);
+    serve(
+        request,
+        request.api().name(),
+        request.version(),
+        responder,
+        0,
+        context -> handler.handle(request.body(), context, new Way(responder)));
+  }
+
+  @Override
+  public void dispatchAdmin(ClientCall.Admin request, Responder.Admin responder) {
+    if (admin.isEmpty()) {
+      RequestSink.super.dispatchAdmin(request, responder);
+      return;
+    }
+    serve(
+        request,
+        AdminFrame.NAME,
+        (short) 0,
+        responder,
+        0,
+        context -> admin.get().handleEncoded(request.body(), context, responder::answer));
   }
 
   private void serve(
-      Handler<ApiMessage, ApiMessage> handler, Request request, Responder responder, int waitedMs) {
+      ClientCall request,
+      String api,
+      short version,
+      Responder responder,
+      int waitedMs,
+      Consumer<RequestContext> handler) {
     String host = request.remote().getAddress().getHostAddress();
-    Optional<Access> access = authorization.of(request.api(), request.principal(), host);
+    Optional<Access> access =
+        switch (request) {
+          case Request kafka -> authorization.of(kafka.api(), request.principal(), host);
+          case ClientCall.Admin _ -> authorization.ofAdmin(request.principal(), host);
+        };
     if (access.isPresent()) {
-      serve(handler, request, responder, host, access.get());
-    } else if (waitedMs < MAX_WAIT_MS && request.api() != ApiKeys.PRODUCE) {
+      RequestContext context = context(request, version, host, access.get());
+      try {
+        handler.accept(context);
+      } catch (RuntimeException e) {
+        LOG.error("{} failed; its connection is closed", api, e);
+        responder.hangUp("the handler of " + api + " failed: " + e);
+      }
+      context.allowance().countTime();
+    } else if (waitedMs < MAX_WAIT_MS
+        && !(request instanceof Request it && it.api() == ApiKeys.PRODUCE)) {
       ((Loop) request.loop())
           .schedule(
-              LOOK_EVERY_MS, () -> serve(handler, request, responder, waitedMs + LOOK_EVERY_MS));
+              LOOK_EVERY_MS,
+              () -> serve(request, api, version, responder, waitedMs + LOOK_EVERY_MS, handler));
     } else {
       responder.hangUp(
           "this node does not know yet what "
@@ -114,32 +159,21 @@ public final class Dispatcher implements RequestSink {
     }
   }
 
-  private void serve(
-      Handler<ApiMessage, ApiMessage> handler,
-      Request request,
-      Responder responder,
-      String host,
-      Access access) {
+  private RequestContext context(ClientCall request, short version, String host, Access access) {
     Allowance allowance =
         quotas.of(request.principal(), request.clientId(), request.sizeBytes(), request.signals());
-    var context =
-        new RequestContext(
-            request.version(),
-            request.clientId(),
-            host,
-            request.remote().getPort(),
-            request.principal(),
-            access,
-            allowance,
-            request.software(),
-            request.arrivedAt(),
-            request.signals(),
-            (Loop) request.loop());
-    guarded(
-        request.api(),
-        responder,
-        () -> handler.handle(request.body(), context, new Way(responder)));
-    allowance.countTime();
+    return new RequestContext(
+        version,
+        request.clientId(),
+        host,
+        request.remote().getPort(),
+        request.principal(),
+        access,
+        allowance,
+        request.software(),
+        request.arrivedAt(),
+        request.signals(),
+        (Loop) request.loop());
   }
 
   /**
@@ -194,15 +228,6 @@ public final class Dispatcher implements RequestSink {
     }
   }
 
-  private static void guarded(ApiKeys api, Responder responder, Runnable work) {
-    try {
-      work.run();
-    } catch (RuntimeException e) {
-      LOG.error("{} failed; its connection is closed", api, e);
-      responder.hangUp("the handler of " + api + " failed: " + e);
-    }
-  }
-
   private record Way(Responder responder) implements Reply<ApiMessage> {
     @Override
     public void send(ApiMessage response) {
@@ -226,8 +251,16 @@ public final class Dispatcher implements RequestSink {
     private final Map<ApiKeys, Handler<ApiMessage, ApiMessage>> handlers =
         new EnumMap<>(ApiKeys.class);
 
+    private Optional<AdminApi> admin = Optional.empty();
+
     private Builder(Executor blocking) {
       this.blocking = blocking;
+    }
+
+    /** Adds Dure's admin API, which is not announced. */
+    public Builder admin(AdminApi api) {
+      admin = Optional.of(api);
+      return this;
     }
 
     /** Adds a handler that never blocks. */
@@ -260,7 +293,7 @@ public final class Dispatcher implements RequestSink {
       Set<ApiKeys> served = EnumSet.of(ApiKeys.API_VERSIONS);
       served.addAll(handlers.keySet());
       on(ApiKeys.API_VERSIONS, new ApiVersionsHandler(cluster, served));
-      return new Dispatcher(handlers, authorization, quotas);
+      return new Dispatcher(handlers, admin, authorization, quotas);
     }
   }
 }

@@ -5,6 +5,8 @@ import static io.dure.base.ProgramName.DURE;
 import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import io.dure.rpc.BalanceReport;
+import io.dure.rpc.BalanceReport.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -55,23 +57,23 @@ final class BalanceCommand implements Callable<Integer> {
             cluster.json() ? Json.write(Json.object("balance", state)) : "balancing is " + state);
         return 0;
       }
-      BalanceView view = BalanceView.read(admin);
+      BalanceReport view = BalanceView.read(cluster.dureAdmin());
       if (cluster.json()) {
-        terminalOutput.line(Json.write(view.asMap()));
+        terminalOutput.line(Json.write(BalanceView.asMap(view)));
         return 0;
       }
       print(view, terminalOutput);
       if (mode.dryRun || (view.plan().isEmpty() && view.moving().isEmpty())) {
         return 0;
       }
-      if (!view.on()) {
+      if (!view.enabled()) {
         throw new CommandException(
             "balancing is paused; " + DURE + " broker balance --resume goes on");
       }
       Progress.await(
           terminalOutput,
           () -> {
-            BalanceView now = BalanceView.read(admin);
+            BalanceReport now = BalanceView.read(cluster.dureAdmin());
             int left = now.plan().size() + now.moving().size();
             return new Progress.Step(left, left + " partitions left to be moved");
           });
@@ -80,10 +82,10 @@ final class BalanceCommand implements Callable<Integer> {
     }
   }
 
-  private static void print(BalanceView view, TerminalOutput terminalOutput) {
+  private static void print(BalanceReport view, TerminalOutput terminalOutput) {
     terminalOutput.line(
         "balancing is "
-            + (view.on()
+            + (view.enabled()
                 ? terminalOutput.ink(Ink.GOOD, "on")
                 : terminalOutput.ink(Ink.WARN, "paused")));
     part("under way", view.moving(), terminalOutput);
@@ -93,8 +95,7 @@ final class BalanceCommand implements Callable<Integer> {
     }
   }
 
-  private static void part(
-      String title, List<BalanceView.Change> changes, TerminalOutput terminalOutput) {
+  private static void part(String title, List<Move> changes, TerminalOutput terminalOutput) {
     if (changes.isEmpty()) {
       return;
     }
@@ -102,14 +103,14 @@ final class BalanceCommand implements Callable<Integer> {
     terminalOutput.line(
         terminalOutput.ink(Ink.BOLD, title) + ": " + changes.size() + " partitions");
     var rows = new ArrayList<List<Cell>>();
-    for (BalanceView.Change change : changes.subList(0, Math.min(SHOWN, changes.size()))) {
+    for (Move change : changes.subList(0, Math.min(SHOWN, changes.size()))) {
       rows.add(
           List.of(
-              new Cell(change.partition(), Ink.NAME),
-              Cell.of(change.from()),
-              Cell.of(change.to()),
-              Cell.of(change.copies() ? "copies" : "leads"),
-              Cell.of(String.join("; ", change.reasons()))));
+              new Cell(change.name(), Ink.NAME),
+              Cell.of(Move.text(change.from())),
+              Cell.of(Move.text(change.to())),
+              Cell.of(change.from().containsAll(change.to()) ? "leads" : "copies"),
+              Cell.of(String.join("; ", BalanceView.reasons(change)))));
     }
     terminalOutput.table(List.of("PARTITION", "FROM", "TO", "MOVES", "BECAUSE"), rows);
     if (changes.size() > SHOWN) {

@@ -6,6 +6,8 @@ import static io.dure.base.ProgramName.DURE;
 import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import io.dure.rpc.BalanceReport;
+import io.dure.rpc.BalanceReport.Load;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -51,7 +52,7 @@ final class BrokerCommand {
     public Integer call() throws Exception {
       try (Admin admin = cluster.majorityAdmin()) {
         ClusterView view = ClusterView.read(admin, true);
-        BalanceView balance = BalanceView.read(admin);
+        BalanceReport balance = BalanceView.read(cluster.dureAdmin());
         Map<Integer, String> states = balance.brokers();
         TerminalOutput terminalOutput = TerminalOutput.standard();
         if (cluster.json()) {
@@ -65,9 +66,8 @@ final class BrokerCommand {
                               "rack", broker(view, e.getKey()).flatMap(ClusterView.Broker::rack),
                               "leads", view.leads(e.getKey()),
                               "copies", view.copies(e.getKey()),
-                              "bytes", Optional.ofNullable(balance.bytes().get(e.getKey())),
-                              "bytesPerSecond",
-                                  Optional.ofNullable(balance.bytesPerSecond().get(e.getKey())),
+                              "bytes", load(balance, e.getKey()).map(Load::bytes),
+                              "bytesPerSecond", load(balance, e.getKey()).map(Load::bytesPerSecond),
                               "state", e.getValue()))
                       .toList()));
         } else {
@@ -79,7 +79,7 @@ final class BrokerCommand {
       }
     }
 
-    private static List<List<Cell>> rows(ClusterView view, BalanceView balance) {
+    private static List<List<Cell>> rows(ClusterView view, BalanceReport balance) {
       var rows = new ArrayList<List<Cell>>();
       balance
           .brokers()
@@ -91,8 +91,8 @@ final class BrokerCommand {
                       Cell.of(broker(view, id).flatMap(ClusterView.Broker::rack).orElse("-")),
                       Cell.of(view.leads(id)),
                       Cell.of(view.copies(id)),
-                      Cell.of(size(balance.bytes().get(id), "")),
-                      Cell.of(size(balance.bytesPerSecond().get(id), "/s")),
+                      Cell.of(size(load(balance, id).map(Load::bytes), "")),
+                      Cell.of(size(load(balance, id).map(Load::bytesPerSecond), "/s")),
                       new Cell(state, state.equals("open") ? Ink.GOOD : Ink.WARN))));
       return rows;
     }
@@ -101,8 +101,12 @@ final class BrokerCommand {
      * Formats a size. It is unknown for some seconds after a change of controllers, until the
      * leaders have reported to the new one.
      */
-    private static String size(@Nullable Long bytes, String per) {
-      return bytes == null ? "-" : Bytes.text(bytes) + per;
+    private static String size(Optional<Long> bytes, String per) {
+      return bytes.map(it -> Bytes.text(it) + per).orElse("-");
+    }
+
+    private static Optional<Load> load(BalanceReport balance, int broker) {
+      return Optional.ofNullable(balance.loads().get(broker));
     }
 
     private static Optional<ClusterView.Broker> broker(ClusterView view, int id) {
@@ -120,7 +124,7 @@ final class BrokerCommand {
     @Override
     public Integer call() throws Exception {
       try (Admin admin = cluster.majorityAdmin()) {
-        BalanceView balance = BalanceView.read(admin);
+        BalanceReport balance = BalanceView.read(cluster.dureAdmin());
         if (!balance.brokers().containsKey(broker)) {
           throw new CommandException(
               "no broker "
@@ -140,7 +144,7 @@ final class BrokerCommand {
     }
 
     /** Returns the state of the broker afterwards. */
-    abstract String run(Admin admin, BalanceView balance, TerminalOutput terminalOutput)
+    abstract String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput)
         throws Exception;
   }
 
@@ -153,7 +157,7 @@ final class BrokerCommand {
       })
   static final class Drain extends OfOne {
     @Override
-    String run(Admin admin, BalanceView balance, TerminalOutput terminalOutput) throws Exception {
+    String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
       BalanceView.list(admin, BalanceView.DRAINED, broker, true);
       Progress.await(
           terminalOutput,
@@ -178,7 +182,7 @@ final class BrokerCommand {
       description = "Take a drained or decommissioned broker back.")
   static final class Undrain extends OfOne {
     @Override
-    String run(Admin admin, BalanceView balance, TerminalOutput terminalOutput) throws Exception {
+    String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
       BalanceView.list(admin, BalanceView.DRAINED, broker, false);
       BalanceView.list(admin, BalanceView.DECOMMISSIONED, broker, false);
       terminalOutput.line(
@@ -199,8 +203,8 @@ final class BrokerCommand {
     boolean noWait;
 
     @Override
-    String run(Admin admin, BalanceView balance, TerminalOutput terminalOutput) throws Exception {
-      if (!balance.on()) {
+    String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
+      if (!balance.enabled()) {
         throw new CommandException(
             "balancing is paused; " + DURE + " broker balance --resume goes on");
       }
@@ -237,7 +241,7 @@ final class BrokerCommand {
     }
 
     private void warnOfFewerCopies(
-        ClusterView view, BalanceView balance, TerminalOutput terminalOutput) {
+        ClusterView view, BalanceReport balance, TerminalOutput terminalOutput) {
       long others =
           balance.brokers().entrySet().stream()
               .filter(e -> e.getKey() != broker && e.getValue().equals("open"))
@@ -265,7 +269,7 @@ final class BrokerCommand {
       description = "Forget a broker that is dead and keeps nothing.")
   static final class Remove extends OfOne {
     @Override
-    String run(Admin admin, BalanceView balance, TerminalOutput terminalOutput) throws Exception {
+    String run(Admin admin, BalanceReport balance, TerminalOutput terminalOutput) throws Exception {
       try {
         admin.unregisterBroker(broker).all().get();
       } catch (ExecutionException failure) {

@@ -8,19 +8,17 @@ import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import io.dure.pki.ClientTrust;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.AdminRequest.Authorities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -41,52 +39,20 @@ import picocli.CommandLine.Parameters;
 final class CaCommand {
   private CaCommand() {}
 
-  /**
-   * The authorities that the cluster's nodes trust.
-   *
-   * @param nodes their names for each node, that of its certificate first; none if it is silent
-   * @param certificates as PEM text
-   */
-  private record Trusted(SortedMap<Integer, List<String>> nodes, String certificates) {
-    private static final String NODE = "node.";
-
-    /**
-     * Takes a step, and returns what is so afterwards.
-     *
-     * @param step empty to change nothing
-     */
-    static Trusted after(String step, ClusterOptions cluster)
-        throws ExecutionException, InterruptedException {
-      // Kafka has no resource type for these, so the type is UNKNOWN.
-      var resource = new ConfigResource(ConfigResource.Type.UNKNOWN, "authorities" + step);
-      var nodes = new TreeMap<Integer, List<String>>();
-      String certificates = "";
-      try (Admin admin = cluster.admin()) {
-        List<ConfigEntry> entries =
-            admin.describeConfigs(List.of(resource)).all().get().values().stream()
-                .flatMap(config -> config.entries().stream())
-                .toList();
-        for (ConfigEntry entry : entries) {
-          if (entry.name().startsWith(NODE)) {
-            nodes.put(
-                Integer.parseInt(entry.name().substring(NODE.length())),
-                entry.value().isEmpty() ? List.of() : List.of(entry.value().split(" ")));
-          } else {
-            certificates = entry.value();
-          }
-        }
-      }
-      return new Trusted(nodes, certificates);
+  private static String checked(String name) {
+    if (!name.matches("[\\w.-]+")) {
+      throw new CommandException(
+          "%s is no name of an authority; %s ca show names them".formatted(name, DURE));
     }
+    return name;
+  }
 
-    /** As {@link #after}, for a step that takes an authority. */
-    static Trusted after(String step, String name, ClusterOptions cluster)
+  /** The fields of {@link Authorities}, with their output. */
+  private record Trusted(Map<Integer, List<String>> nodes, String certificates) {
+    static Trusted after(AdminRequest<Authorities> request, ClusterOptions cluster)
         throws ExecutionException, InterruptedException {
-      if (!name.matches("[\\w.-]+")) {
-        throw new CommandException(
-            "%s is no name of an authority; %s ca show names them".formatted(name, DURE));
-      }
-      return after(step + name, cluster);
+      Authorities response = cluster.dureAdmin().call(request);
+      return new Trusted(response.nodes(), response.certificates());
     }
 
     List<String> names() {
@@ -127,7 +93,7 @@ final class CaCommand {
 
     @Override
     public Integer call() throws Exception {
-      return Trusted.after("", cluster).print(cluster, "");
+      return Trusted.after(new AdminRequest.DescribeAuthorities(), cluster).print(cluster, "");
     }
   }
 
@@ -140,7 +106,7 @@ final class CaCommand {
 
     @Override
     public Integer call() throws Exception {
-      Trusted trusted = Trusted.after(".add", cluster);
+      Trusted trusted = Trusted.after(new AdminRequest.AddAuthority(), cluster);
       return trusted.print(
           cluster,
           """
@@ -168,7 +134,8 @@ final class CaCommand {
 
     @Override
     public Integer call() throws Exception {
-      String certificates = Trusted.after("", cluster).certificates();
+      String certificates =
+          Trusted.after(new AdminRequest.DescribeAuthorities(), cluster).certificates();
       if (files.isEmpty()) {
         cluster.say(object("certificates", certificates), certificates.strip());
         return 0;
@@ -216,7 +183,7 @@ final class CaCommand {
 
     @Override
     public Integer call() throws Exception {
-      Trusted trusted = Trusted.after(".use.", name, cluster);
+      Trusted trusted = Trusted.after(new AdminRequest.UseAuthority(checked(name)), cluster);
       return trusted.print(
           cluster,
           trusted.names().stream()
@@ -244,7 +211,7 @@ final class CaCommand {
 
     @Override
     public Integer call() throws Exception {
-      return Trusted.after(".drop.", name, cluster)
+      return Trusted.after(new AdminRequest.DropAuthority(checked(name)), cluster)
           .print(cluster, "Have the clients forget it, too: %s ca trust FILE…".formatted(DURE));
     }
   }

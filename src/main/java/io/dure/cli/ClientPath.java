@@ -6,7 +6,7 @@ import io.dure.doctor.Finding;
 import io.dure.doctor.Finding.Code;
 import io.dure.doctor.Finding.Severity;
 import io.dure.doctor.Observations.Reach;
-import java.io.DataInputStream;
+import io.dure.wire.KafkaExchange;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +14,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -24,8 +23,6 @@ import javax.net.ssl.SSLException;
  */
 final class ClientPath {
   private static final int ANSWER_MS = 3_000;
-  private static final int CORRELATION_ID = 0x4475_7265;
-  private static final int LARGEST_ANSWER_BYTES = 1 << 16;
 
   /** The beginning of a TLS handshake that makes no sense: it is answered with an alert. */
   private static final byte[] TLS_HELLO = {0x16, 3, 1, 0, 5, 1, 0, 0, 1, 0};
@@ -122,19 +119,12 @@ final class ClientPath {
 
   /** Sends ApiVersions version 0, the first request of every client, which every broker answers. */
   private static End greet(Socket socket, int answerMs) throws IOException {
-    ByteBuffer request = ByteBuffer.allocate(14);
-    request.putInt(10).putShort((short) 18).putShort((short) 0);
-    request.putInt(CORRELATION_ID).putShort((short) -1);
-    socket.getOutputStream().write(request.array());
-    var in = new DataInputStream(socket.getInputStream());
     try {
-      int size = in.readInt();
-      return size >= 6 && size <= LARGEST_ANSWER_BYTES && in.readInt() == CORRELATION_ID
-          ? new End.Kafka(ClientSockets.certificateEndsMs(socket))
-          : new End.NotKafka();
+      new KafkaExchange(socket, "").apiVersions();
+      return new End.Kafka(ClientSockets.certificateEndsMs(socket));
     } catch (SocketTimeoutException e) {
       return new End.Silent("no answer within " + answerMs + " ms");
-    } catch (EOFException e) {
+    } catch (EOFException | KafkaExchange.NotKafkaException e) {
       return new End.NotKafka();
     }
   }

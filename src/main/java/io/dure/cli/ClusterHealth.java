@@ -1,9 +1,12 @@
 package io.dure.cli;
 
+import io.dure.base.MemoryUse;
 import io.dure.doctor.Observations;
 import io.dure.doctor.Observations.Reach;
+import io.dure.rpc.NodeStatus;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -38,13 +41,19 @@ final class ClusterHealth {
   /** A controller answers quickly or not at all. */
   private static final long CONTROLLER_MS = 2_000;
 
+  private static final Comparator<MemoryUse> BY_LABEL =
+      Comparator.comparing(use -> use.share().label());
+
   private final Admin admin;
+  private final NodeReports reports;
   private final ClientPath path;
   private final long timeoutMs;
   private final boolean fromOutside;
   private final Map<Integer, Long> reserves = new HashMap<>();
 
-  ClusterHealth(Admin admin, ClientPath path, long timeoutMs, boolean fromOutside) {
+  ClusterHealth(
+      Admin admin, NodeReports reports, ClientPath path, long timeoutMs, boolean fromOutside) {
+    this.reports = reports;
     this.path = path;
     this.admin = admin;
     this.fromOutside = fromOutside;
@@ -59,7 +68,7 @@ final class ClusterHealth {
     Map<Integer, Long> certificateLeftMs = new HashMap<>();
     List<Integer> answering = new ArrayList<>();
     List<Node> live = nodes.stream().filter(node -> !node.isFenced()).toList();
-    List<ClientPath.End> ends = Parallel.map(live, node -> path.walk(address(node)));
+    List<ClientPath.End> ends = Parallel.map(live, node -> path.walk(RawMetadata.address(node)));
     for (int i = 0; i < live.size(); i++) {
       int id = live.get(i).id();
       reaches.put(id, ClientPath.reach(ends.get(i)));
@@ -75,25 +84,24 @@ final class ClusterHealth {
     identities(answering, reaches);
     BrokerDisks disks = BrokerDisks.read(admin, answering, reserves, timeoutMs);
     // Brokers that are unreachable from here are asked through the controller.
-    var reports = new NodeReports(admin, timeoutMs);
     List<Integer> asked = controlled ? live.stream().map(Node::id).toList() : answering;
-    Map<Integer, Map<Integer, Long>> unheard = reports.unheard(asked);
-    Set<Integer> open = reports.openToAll(asked);
+    Map<Integer, NodeStatus> statuses = reports.statuses(asked);
     List<Observations.Broker> brokers = new ArrayList<>();
     for (Node node : nodes) {
+      Optional<NodeStatus> status = Optional.ofNullable(statuses.get(node.id()));
       brokers.add(
           new Observations.Broker(
               node.id(),
-              address(node),
+              RawMetadata.address(node),
               !node.isFenced(),
               reaches.getOrDefault(node.id(), new Reach.NotTried()),
               Optional.ofNullable(disks.volumes().get(node.id())),
               Optional.empty(),
               Optional.empty(),
               disks.failed().getOrDefault(node.id(), List.of()),
-              Optional.ofNullable(unheard.get(node.id())),
+              status.map(NodeStatus::unheard),
               Optional.ofNullable(certificateLeftMs.get(node.id())),
-              open.contains(node.id())));
+              status.filter(NodeStatus::isOpenToAll).isPresent()));
     }
     Observations.Quorum quorum =
         controlled ? quorum() : new Observations.Quorum(Optional.empty(), List.of(), Map.of());
@@ -101,14 +109,9 @@ final class ClusterHealth {
         brokers,
         partitions(reports.unflushedTopics(answering)),
         Optional.of(quorum),
-        reports.waits(asked),
-        reports.memory(asked),
+        NodeReports.each(statuses, NodeStatus::waits),
+        NodeReports.each(statuses, it -> it.memory().stream().sorted(BY_LABEL).toList()),
         fromOutside);
-  }
-
-  private static String address(Node node) {
-    String host = node.host().indexOf(':') >= 0 ? "[" + node.host() + "]" : node.host();
-    return host + ":" + node.port();
   }
 
   /**

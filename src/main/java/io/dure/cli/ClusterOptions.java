@@ -6,10 +6,12 @@ import io.dure.config.ConfigException;
 import io.dure.config.file.ClientSettings;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.SaslConfigs;
@@ -81,6 +83,9 @@ public final class ClusterOptions {
 
   private Optional<Map<String, String>> fromFile = Optional.empty();
   private Optional<ClientSockets> sockets = Optional.empty();
+
+  /** Created with the settings of the Kafka client. */
+  private Optional<DureAdmin> dureAdmin = Optional.empty();
 
   /**
    * The settings of {@code --command-config}; none without it. Its addresses are in force unless
@@ -180,6 +185,14 @@ public final class ClusterOptions {
     return Admin.create(client());
   }
 
+  /** Returns the client of Dure's admin API. Fails as {@link #client} does. */
+  DureAdmin dureAdmin() {
+    if (dureAdmin.isEmpty()) {
+      client();
+    }
+    return dureAdmin.orElseThrow();
+  }
+
   /** The brokers that did not answer when the client was created. */
   SilentBrokers silent() {
     return silent;
@@ -207,8 +220,9 @@ public final class ClusterOptions {
    * would try until its timeout.
    */
   Map<String, Object> client() {
+    Optional<String> answering = answeringAddress();
     silent =
-        answeringAddress()
+        answering
             .map(address -> SilentBrokers.seenFrom(address, sockets()))
             .orElse(SilentBrokers.NONE);
     var settings = new HashMap<String, Object>();
@@ -229,6 +243,9 @@ public final class ClusterOptions {
         .ifPresent(ms -> settings.put(REQUEST_TIMEOUT, Math.min(ms, longestRequestMs)));
     settings.put(API_TIMEOUT, timeoutMs);
     settings.put(BOOTSTRAP_SERVERS, bootstrap());
+    List<String> addresses =
+        Stream.concat(answering.stream(), Stream.of(bootstrap().split(","))).distinct().toList();
+    dureAdmin = Optional.of(new DureAdmin(addresses, Map.copyOf(settings), sockets(), timeoutMs));
     return settings;
   }
 

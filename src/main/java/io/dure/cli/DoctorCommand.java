@@ -189,7 +189,8 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void look(Admin admin, List<String> reached) throws Exception {
-    var health = new ClusterHealth(admin, cluster.path(), cluster.timeoutMs, fromOutside);
+    var reports = new NodeReports(cluster.dureAdmin(), cluster.timeoutMs);
+    var health = new ClusterHealth(admin, reports, cluster.path(), cluster.timeoutMs, fromOutside);
     try {
       Observations seen = health.observe();
       boolean controlled = seen.quorum().flatMap(Observations.Quorum::leader).isPresent();

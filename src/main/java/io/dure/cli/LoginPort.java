@@ -104,7 +104,7 @@ record LoginPort(String bootstrap, String protocol, String mechanism) {
     ClientSockets sockets = ClientSockets.of(settings);
     for (String address : bootstrap.split(",")) {
       try {
-        return Optional.of(SaslHandshake.mechanisms(ClientPath.resolve(address), sockets));
+        return Optional.of(SaslLogin.mechanisms(ClientPath.resolve(address), sockets));
       } catch (IOException e) {
         // The next address may answer.
       }

@@ -92,7 +92,8 @@ final class RecoverCommand implements Callable<Integer> {
         return 0;
       }
       Map<Partition, SurvivingReplicas> copies =
-          SurvivingReplicas.read(new NodeReports(admin, cluster.timeoutMs), leaderless, live);
+          SurvivingReplicas.read(
+              new NodeReports(cluster.dureAdmin(), cluster.timeoutMs), leaderless, live);
       if (!cluster.json()) {
         TerminalOutput terminalOutput = TerminalOutput.standard();
         terminalOutput.table(

@@ -1,13 +1,11 @@
 package io.dure.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.dure.wire.KafkaExchange;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -20,16 +18,23 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.authenticator.DefaultLogin;
 import org.apache.kafka.common.security.authenticator.LoginManager;
 import org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
+import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerRefreshingLogin;
+import org.apache.kafka.common.security.oauthbearer.internals.OAuthBearerSaslClientCallbackHandler;
 
 /**
  * Logs in on connections for hand-written requests, by the settings and mechanisms of Kafka's
  * clients.
  */
 final class SaslLogin {
-  private static final int AUTHENTICATE = 36;
+  private static final int RESPONSE_MS = 3_000;
+
+  /** Brokers list all mechanisms whichever is requested, and log one that they do not have. */
+  private static final String USUAL_MECHANISM = "SCRAM-SHA-512";
 
   private final Map<String, Object> settings;
   private final String mechanism;
@@ -52,9 +57,22 @@ final class SaslLogin {
     return Optional.of(new SaslLogin(new HashMap<>(new AdminClientConfig(complete).values())));
   }
 
+  /** Returns the mechanisms that a port offers; none if it accepts no logins. */
+  static List<String> mechanisms(InetSocketAddress address, ClientSockets sockets)
+      throws IOException {
+    try (Socket plain = ClientSockets.connectPlain(address, RESPONSE_MS);
+        Socket socket = sockets.secure(plain, address)) {
+      return new KafkaExchange(socket, "").saslHandshake(USUAL_MECHANISM).mechanisms();
+    }
+  }
+
+  private boolean isBearer() {
+    return mechanism.equals(OAuthBearerLoginModule.OAUTHBEARER_MECHANISM);
+  }
+
   /** Fails with the reason if the broker refuses. */
   void perform(Socket socket) throws IOException {
-    SaslHandshake handshake = SaslHandshake.perform(socket, mechanism);
+    KafkaExchange.Handshake handshake = new KafkaExchange(socket, "").saslHandshake(mechanism);
     if (!handshake.isAccepted()) {
       throw new SaslException(
           handshake.mechanisms().isEmpty()
@@ -65,7 +83,11 @@ final class SaslLogin {
     try {
       JaasContext context = JaasContext.loadClientContext(settings);
       LoginManager login =
-          LoginManager.acquireLoginManager(context, mechanism, DefaultLogin.class, settings);
+          LoginManager.acquireLoginManager(
+              context,
+              mechanism,
+              isBearer() ? OAuthBearerRefreshingLogin.class : DefaultLogin.class,
+              settings);
       // Kafka's callbacks find name and password in the current subject.
       Subject.callAs(
           login.subject(),
@@ -84,7 +106,8 @@ final class SaslLogin {
   }
 
   private void authenticate(Socket socket, JaasContext context, String service) throws IOException {
-    var credentials = new SaslClientCallbackHandler();
+    AuthenticateCallbackHandler credentials =
+        isBearer() ? new OAuthBearerSaslClientCallbackHandler() : new SaslClientCallbackHandler();
     credentials.configure(settings, mechanism, context.configurationEntries());
     String[] mechanisms = {mechanism};
     String host = socket.getInetAddress().getHostName();
@@ -98,25 +121,9 @@ final class SaslLogin {
       token = client.evaluateChallenge(token);
     }
     while (token != null) {
-      byte[] answer = send(socket, token);
+      byte[] answer = new KafkaExchange(socket, "").saslAuthenticate(token);
       token = client.isComplete() ? null : client.evaluateChallenge(answer);
     }
     client.dispose();
-  }
-
-  private static byte[] send(Socket socket, byte[] token) throws IOException {
-    var body = new ByteArrayOutputStream();
-    var out = new DataOutputStream(body);
-    out.writeInt(token.length);
-    out.write(token);
-    DataInputStream answer = RawRequest.ask(socket, AUTHENTICATE, 0, body.toByteArray());
-    boolean isRefused = answer.readShort() != 0;
-    int messageBytes = answer.readShort();
-    String message = messageBytes < 0 ? "" : new String(answer.readNBytes(messageBytes), UTF_8);
-    if (isRefused) {
-      throw new SaslException(message);
-    }
-    int size = answer.readInt();
-    return size < 0 ? new byte[0] : answer.readNBytes(size);
   }
 }

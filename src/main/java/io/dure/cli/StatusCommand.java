@@ -7,6 +7,7 @@ import io.dure.base.Json;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
 import io.dure.doctor.BrokenLink;
+import io.dure.rpc.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +36,7 @@ final class StatusCommand implements Callable<Integer> {
    * How long to wait for the state of the links. A node that is asked through the controller takes
    * longest.
    */
-  private static final long LINKS_MS = 3_000;
+  private static final int LINKS_MS = 3_000;
 
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
@@ -56,7 +57,11 @@ final class StatusCommand implements Callable<Integer> {
               .map(ClusterView.Broker::id)
               .toList();
       List<BrokenLink> links =
-          BrokenLink.among(live, new NodeReports(admin, LINKS_MS).unheard(live));
+          BrokenLink.among(
+              live,
+              NodeReports.each(
+                  new NodeReports(cluster.dureAdmin(), LINKS_MS).statuses(live),
+                  NodeStatus::unheard));
       if (cluster.json()) {
         Map<String, Object> json = view.asMap(shown);
         json.put("brokenLinks", links.stream().map(StatusCommand::asMap).toList());

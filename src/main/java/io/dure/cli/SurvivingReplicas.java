@@ -3,11 +3,10 @@ package io.dure.cli;
 import static io.dure.base.Json.object;
 
 import io.dure.cli.ClusterView.Partition;
-import io.dure.cli.NodeReports.Copy;
-import io.dure.cli.NodeReports.Replica;
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
-import java.util.ArrayList;
+import io.dure.rpc.AdminRequest.DescribeReplicas;
+import io.dure.rpc.ReplicaReport;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,7 +24,8 @@ import java.util.stream.Collectors;
  * @param live the live brokers
  * @param copies by broker, of those that report
  */
-record SurvivingReplicas(Partition partition, Set<Integer> live, Map<Integer, Copy> copies) {
+record SurvivingReplicas(
+    Partition partition, Set<Integer> live, Map<Integer, ReplicaReport> copies) {
   static final List<String> HEADS =
       List.of("PARTITION", "BROKER", "STATE", "FIRST", "LAST", "EPOCH", "SIZE", "COPY");
 
@@ -33,43 +33,50 @@ record SurvivingReplicas(Partition partition, Set<Integer> live, Map<Integer, Co
    * The controller's order: by the last joined epoch, then by the end. Replicas that have joined no
    * epoch come last, incomplete ones and those that are still being added.
    */
-  private static final Comparator<Copy> FURTHEST =
-      Comparator.<Copy>comparingInt(copy -> Math.max(copy.joinedEpoch(), -1))
-          .thenComparingLong(Copy::end);
+  private static final Comparator<ReplicaReport> FURTHEST =
+      Comparator.<ReplicaReport>comparingInt(copy -> Math.max(copy.joinedEpoch(), -1))
+          .thenComparingLong(ReplicaReport::end);
 
   /** Reads the replicas from the live brokers. */
   static Map<Partition, SurvivingReplicas> read(
-      NodeReports reports, Collection<Partition> partitions, Set<Integer> live)
-      throws InterruptedException {
-    List<Replica> replicas = new ArrayList<>();
-    for (Partition each : partitions) {
-      for (int broker : each.replicas()) {
-        if (live.contains(broker)) {
-          replicas.add(new Replica(broker, each.topic(), each.index()));
-        }
-      }
-    }
-    Map<Replica, Copy> told = reports.copies(replicas);
+      NodeReports reports, Collection<Partition> partitions, Set<Integer> live) {
+    List<Integer> brokers = List.copyOf(live);
+    List<Map<DescribeReplicas.Partition, ReplicaReport>> reported =
+        Parallel.map(
+            brokers,
+            broker ->
+                reports.replicas(
+                    broker,
+                    partitions.stream()
+                        .filter(it -> it.replicas().contains(broker))
+                        .map(SurvivingReplicas::name)
+                        .toList()));
     Map<Partition, SurvivingReplicas> left = new LinkedHashMap<>();
     for (Partition each : partitions) {
-      Map<Integer, Copy> copies = new HashMap<>();
-      for (int broker : each.replicas()) {
-        Optional.ofNullable(told.get(new Replica(broker, each.topic(), each.index())))
-            .ifPresent(copy -> copies.put(broker, copy));
+      Map<Integer, ReplicaReport> copies = new HashMap<>();
+      for (int i = 0; i < brokers.size(); i++) {
+        ReplicaReport copy = reported.get(i).get(name(each));
+        if (copy != null) {
+          copies.put(brokers.get(i), copy);
+        }
       }
       left.put(each, new SurvivingReplicas(each, live, copies));
     }
     return left;
   }
 
+  private static DescribeReplicas.Partition name(Partition partition) {
+    return new DescribeReplicas.Partition(partition.topic(), partition.index());
+  }
+
   /**
    * Returns the replica that would lead. A replica that is still being added counts as well,
    * because it may hold more than the others that are left.
    */
-  private Optional<Map.Entry<Integer, Copy>> furthest() {
-    Optional<Map.Entry<Integer, Copy>> best = Optional.empty();
+  private Optional<Map.Entry<Integer, ReplicaReport>> furthest() {
+    Optional<Map.Entry<Integer, ReplicaReport>> best = Optional.empty();
     for (int broker : partition.replicas()) {
-      Copy copy = copies.get(broker);
+      ReplicaReport copy = copies.get(broker);
       if (copy != null
           && copy.isUsable()
           && (best.isEmpty() || FURTHEST.compare(copy, best.get().getValue()) > 0)) {
@@ -127,7 +134,7 @@ record SurvivingReplicas(Partition partition, Set<Integer> live, Map<Integer, Co
 
   /** Returns how many records the longest remaining replica has beyond the one that would lead. */
   long lacking() {
-    long longest = copies.values().stream().mapToLong(Copy::end).max().orElse(0);
+    long longest = copies.values().stream().mapToLong(ReplicaReport::end).max().orElse(0);
     return furthest().map(best -> longest - best.getValue().end()).orElse(0L);
   }
 
@@ -136,9 +143,20 @@ record SurvivingReplicas(Partition partition, Set<Integer> live, Map<Integer, Co
     return partition.replicas().stream().map(this::asMap).toList();
   }
 
+  private static Map<String, Object> json(ReplicaReport copy) {
+    return object(
+        "complete", copy.flaw().isEmpty(),
+        "flaw", copy.flaw(),
+        "start", copy.start(),
+        "end", copy.end(),
+        "joinedEpoch", copy.joinedEpoch(),
+        "lastEpoch", copy.lastEpoch(),
+        "sizeBytes", copy.sizeBytes());
+  }
+
   private Map<String, Object> asMap(int broker) {
     Map<String, Object> map = object("broker", broker, "live", live.contains(broker));
-    Optional.ofNullable(copies.get(broker)).ifPresent(copy -> map.putAll(copy.asMap()));
+    Optional.ofNullable(copies.get(broker)).ifPresent(copy -> map.putAll(json(copy)));
     return map;
   }
 
@@ -150,11 +168,11 @@ record SurvivingReplicas(Partition partition, Set<Integer> live, Map<Integer, Co
   private List<Cell> row(int broker) {
     var name = new Cell(partition.topic() + "-" + partition.index(), Ink.NAME);
     Cell state = live.contains(broker) ? new Cell("live", Ink.GOOD) : new Cell("away", Ink.BAD);
-    Optional<Copy> copy = Optional.ofNullable(copies.get(broker));
+    Optional<ReplicaReport> copy = Optional.ofNullable(copies.get(broker));
     Cell none = Cell.of("-");
-    if (copy.filter(Copy::isUsable).isEmpty()) {
+    if (copy.filter(ReplicaReport::isUsable).isEmpty()) {
       Cell why =
-          copy.flatMap(Copy::flaw)
+          copy.flatMap(ReplicaReport::flaw)
               .map(flaw -> new Cell(flaw, Ink.BAD))
               .orElse(Cell.of("not known"));
       return List.of(name, Cell.of(broker), state, none, none, none, none, why);

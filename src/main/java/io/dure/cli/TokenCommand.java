@@ -5,6 +5,7 @@ import static io.dure.base.Json.object;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
 import io.dure.pki.SecurityFolder;
+import io.dure.rpc.AdminRequest.CreateJoinToken;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -17,9 +18,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -94,18 +92,6 @@ final class TokenCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Sends one operation on join tokens to a broker, and returns the settings in its response. */
-  static List<ConfigEntry> request(ClusterOptions cluster, String operation)
-      throws ExecutionException, InterruptedException {
-    // Kafka has no resource type for these, so the type is UNKNOWN.
-    var resource = new ConfigResource(ConfigResource.Type.UNKNOWN, "join.token." + operation);
-    try (Admin admin = cluster.admin()) {
-      return admin.describeConfigs(List.of(resource)).all().get().values().stream()
-          .flatMap(config -> config.entries().stream())
-          .toList();
-    }
-  }
-
   /**
    * Rejects options before a subcommand, where they would be ignored: {@code token -b A revoke ID}
    * must not go to the default cluster.
@@ -120,9 +106,7 @@ final class TokenCommand implements Callable<Integer> {
   }
 
   private JoinToken ask() throws ExecutionException, InterruptedException {
-    return request(cluster, minutes + uses.map(n -> ".uses." + n).orElse("")).stream()
-        .flatMap(entry -> JoinToken.read(entry.value()).stream())
-        .findFirst()
+    return JoinToken.read(cluster.dureAdmin().call(new CreateJoinToken(minutes, uses)).token())
         .orElseThrow(() -> new CommandException("these brokers have no join tokens"));
   }
 

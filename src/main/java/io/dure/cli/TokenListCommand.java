@@ -4,13 +4,14 @@ import static io.dure.base.Json.object;
 
 import io.dure.cli.TerminalOutput.Cell;
 import io.dure.cli.TerminalOutput.Ink;
+import io.dure.rpc.AdminRequest.ListJoinTokens;
+import io.dure.rpc.AdminRequest.ListJoinTokens.Token;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -22,66 +23,45 @@ import picocli.CommandLine.Mixin;
 final class TokenListCommand implements Callable<Integer> {
   @Mixin ClusterOptions cluster = new ClusterOptions();
 
-  private record Row(
-      String id,
-      String state,
-      Instant until,
-      int uses,
-      Optional<Integer> maxUses,
-      Optional<String> creator) {
-    static Row of(ConfigEntry entry) {
-      String[] fields = entry.value().split(" ", 5);
-      return new Row(
-          entry.name(),
-          fields[0],
-          Instant.ofEpochMilli(Long.parseLong(fields[1])),
-          Integer.parseInt(fields[2]),
-          Optional.of(fields[3]).filter(max -> !max.equals("-")).map(Integer::parseInt),
-          Optional.of(fields[4]).filter(name -> !name.isEmpty()));
-    }
+  private static String state(Token token) {
+    return token.state().name().toLowerCase(Locale.ROOT);
+  }
 
-    Object json() {
-      return object(
-          "id",
-          id,
-          "state",
-          state,
-          "until",
-          until.toString(),
-          "uses",
-          uses,
-          "maxUses",
-          maxUses,
-          "createdBy",
-          creator);
-    }
+  private static Object json(Token token) {
+    return object(
+        "id", token.id(),
+        "state", state(token),
+        "until", Instant.ofEpochMilli(token.endMs()).toString(),
+        "uses", token.uses(),
+        "maxUses", token.maxUses(),
+        "createdBy", token.creator());
+  }
 
-    List<Cell> cells() {
-      return List.of(
-          new Cell(id, Ink.NAME),
-          Cell.of(state),
-          Cell.of(until.toString()),
-          Cell.of(uses + maxUses.map(max -> " of " + max).orElse("")),
-          Cell.of(creator.orElse("not recorded")));
-    }
+  private static List<Cell> cells(Token token) {
+    return List.of(
+        new Cell(token.id(), Ink.NAME),
+        Cell.of(state(token)),
+        Cell.of(Instant.ofEpochMilli(token.endMs()).toString()),
+        Cell.of(token.uses() + token.maxUses().map(max -> " of " + max).orElse("")),
+        Cell.of(token.creator().orElse("not recorded")));
   }
 
   @Override
   public Integer call() throws Exception {
     TokenCommand.requireNoParentOptions(Objects.requireNonNull(cluster.command));
-    List<Row> rows =
-        TokenCommand.request(cluster, "list").stream()
-            .map(Row::of)
-            .sorted(Comparator.comparing(Row::until).thenComparing(Row::id))
+    List<Token> rows =
+        cluster.dureAdmin().call(new ListJoinTokens()).tokens().stream()
+            .sorted(Comparator.comparingLong(Token::endMs).thenComparing(Token::id))
             .toList();
     if (cluster.json() || rows.isEmpty()) {
       cluster.say(
-          object("tokens", rows.stream().map(Row::json).toList()), "No join token is recorded.");
+          object("tokens", rows.stream().map(TokenListCommand::json).toList()),
+          "No join token is recorded.");
     } else {
       TerminalOutput.standard()
           .table(
               List.of("ID", "STATE", "UNTIL", "USES", "CREATED BY"),
-              rows.stream().map(Row::cells).toList());
+              rows.stream().map(TokenListCommand::cells).toList());
     }
     return 0;
   }

@@ -4,6 +4,7 @@ import static io.dure.base.Json.object;
 import static io.dure.base.ProgramName.DURE;
 
 import io.dure.pki.JoinToken;
+import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -27,14 +28,13 @@ final class TokenRevokeCommand implements Callable<Integer> {
     TokenCommand.requireNoParentOptions(Objects.requireNonNull(cluster.command));
     Optional<JoinToken> token = JoinToken.read(given);
     String id = token.map(JoinToken::id).orElse(given);
-    if (!id.matches("[0-9a-f]{16}")) {
+    if (!RevokeJoinToken.isId(id)) {
       throw new CommandException(
           "this is neither a whole join token nor the id of one; "
               + DURE
               + " token list shows the ids");
     }
-    String end = token.map(each -> "." + each.end().toEpochMilli()).orElse("");
-    TokenCommand.request(cluster, "revoke." + id + end);
+    cluster.dureAdmin().call(new RevokeJoinToken(id, token.map(it -> it.end().toEpochMilli())));
     cluster.say(object("revoked", id), "revoked join token " + id);
     return 0;
   }

@@ -6,6 +6,7 @@ import io.dure.base.NodeId;
 import io.dure.base.PartitionId;
 import io.dure.codec.FieldReader;
 import io.dure.codec.FieldWriter;
+import io.dure.rpc.AdminRequest;
 import io.dure.rpc.AdminRequest.DescribeNode;
 import io.dure.rpc.ConsoleRequest;
 import io.dure.rpc.PeerRequest;
@@ -68,6 +69,9 @@ final class Protocol10Requests {
               describe,
               textRequest(CONSOLE, StatusText.VITALS),
               bytes -> StatusText.readVitals(utf8(bytes)));
+      case AdminRequest.NodeRequest<?> ofNode -> AdminPeerRequests.outgoing(ofNode);
+      case AdminRequest.DescribeBalance balance -> AdminPeerRequests.outgoing(balance);
+      case PeerRequest.Relay relay -> AdminPeerRequests.outgoing(relay);
       case ConsoleRequest<?> console -> ConsoleQueries.outgoing(console);
       default -> unsupported();
     };
@@ -101,7 +105,9 @@ final class Protocol10Requests {
               new Authorities(Optional.of(in.utf8(in.remaining())).filter(pem -> !pem.isEmpty())),
               Protocol10Requests::writeAuthorities);
       case CONSOLE -> ConsoleQueries.incoming(in.utf8(in.remaining()));
-      default -> toTyped(new Kafka(old), Kafka.Response::body);
+      default ->
+          AdminPeerRequests.incoming(old)
+              .orElseGet(() -> toTyped(new Kafka(old), Kafka.Response::body));
     };
   }
 

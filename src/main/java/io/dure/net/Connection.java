@@ -353,6 +353,10 @@ final class Connection implements SocketLoop.Channel, InboundFrames.Receiver {
         countAsRequest(frame);
         requests.start(decoded, frame, sink.get());
       }
+      case RequestFrame.Admin admin -> {
+        countAsRequest(frame);
+        requests.start(admin, frame, sink.get());
+      }
       case RequestFrame.FutureApiVersions apiVersions -> {
         countAsRequest(frame);
         requests.start(apiVersions, frame);

@@ -73,8 +73,8 @@ public final class RequestMetrics {
     };
   }
 
-  void onAnswered(ApiKeys api, long tookNs) {
-    requests[KIND_OF[api.id].ordinal()].record(tookNs);
+  void onAnswered(short apiKey, long tookNs) {
+    requests[(apiKey < KIND_OF.length ? KIND_OF[apiKey] : Kind.ADMIN).ordinal()].record(tookNs);
   }
 
   void read(int bytes) {

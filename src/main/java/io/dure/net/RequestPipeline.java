@@ -1,7 +1,9 @@
 package io.dure.net;
 
 import io.dure.base.Endpoint;
+import io.dure.wire.AdminFrame;
 import io.dure.wire.ApiVersionsResponseBuilder;
+import io.dure.wire.ClientCall;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.Request;
 import io.dure.wire.RequestFrame;
@@ -92,7 +94,7 @@ final class RequestPipeline {
    */
   boolean mayStart(ByteBuffer frame) {
     return inFlight.isEmpty()
-        || (inFlight.peekLast().api() == ApiKeys.PRODUCE
+        || (inFlight.peekLast().apiKey() == ApiKeys.PRODUCE.id
             && frame.remaining() >= Short.BYTES
             && frame.getShort(frame.position()) == ApiKeys.PRODUCE.id);
   }
@@ -116,7 +118,7 @@ final class RequestPipeline {
   void start(RequestFrame.Decoded request, ByteBuffer frame, RequestSink sink) {
     ResponseSlot slot =
         add(
-            request.api(),
+            request.api().id,
             request.version(),
             request.correlationId(),
             frame.capacity(),
@@ -140,17 +142,32 @@ final class RequestPipeline {
         slot);
   }
 
+  void start(RequestFrame.Admin request, ByteBuffer frame, RequestSink sink) {
+    sink.dispatchAdmin(
+        new ClientCall.Admin(
+            request.body(),
+            request.clientId(),
+            remote,
+            arrivedAt,
+            principal,
+            software,
+            connectionEvents,
+            sockets.loop(),
+            frame.limit()),
+        add(AdminFrame.API_KEY, (short) 0, request.correlationId(), frame.capacity(), 0));
+  }
+
   /** Answers an ApiVersions request of an unknown version, in version 0, as Kafka does. */
   void start(RequestFrame.FutureApiVersions request, ByteBuffer frame) {
-    add(ApiKeys.API_VERSIONS, (short) 0, request.correlationId(), frame.capacity(), 0)
+    add(ApiKeys.API_VERSIONS.id, (short) 0, request.correlationId(), frame.capacity(), 0)
         .answer(ApiVersionsResponseBuilder.unsupportedVersion());
   }
 
   private ResponseSlot add(
-      ApiKeys api, short version, int correlationId, int frameBytes, long decodedBytes) {
+      short apiKey, short version, int correlationId, int frameBytes, long decodedBytes) {
     var slot =
         new ResponseSlot(
-            this, api, version, correlationId, frameBytes, decodedBytes, inbound.nowNs());
+            this, apiKey, version, correlationId, frameBytes, decodedBytes, inbound.nowNs());
     inFlight.add(slot);
     inFlightBytes += frameBytes;
     return slot;
@@ -166,7 +183,7 @@ final class RequestPipeline {
     while (!inFlight.isEmpty() && inFlight.peek().isDone()) {
       ResponseSlot done = inFlight.remove();
       inFlightBytes -= done.frameBytes();
-      sockets.traffic().onAnswered(done.api(), nowNs - done.takenNs());
+      sockets.traffic().onAnswered(done.apiKey(), nowNs - done.takenNs());
       switch (done.outcome()) {
         case ResponseSlot.Outcome.Frame(ResponseFrame frame) -> responses.add(frame);
         case ResponseSlot.Outcome.Pending _, ResponseSlot.Outcome.Silence _ -> {}
@@ -198,11 +215,11 @@ final class RequestPipeline {
   }
 
   /** Reports a response above {@link #maxResponseBytes}. Callable from any thread. */
-  void onResponseTooLarge(ApiKeys api) {
+  void onResponseTooLarge(String apiName) {
     inbound.onOverload(
         remote.getAddress(),
         Overload.RESPONSE_TOO_LARGE,
-        "the response to its %s request exceeds %d bytes".formatted(api.name, maxResponseBytes()));
+        "the response to its %s request exceeds %d bytes".formatted(apiName, maxResponseBytes()));
   }
 
   /** Drops the responses that are still to come, and tells handlers that the client is gone. */

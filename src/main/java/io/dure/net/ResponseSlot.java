@@ -1,8 +1,10 @@
 package io.dure.net;
 
 import io.dure.base.Identity;
+import io.dure.wire.AdminFrame;
 import io.dure.wire.Responder;
 import io.dure.wire.ResponseFrame;
+import java.util.function.LongFunction;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.slf4j.Logger;
@@ -12,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * The response of one request, kept at its place in the {@link RequestPipeline} until it is sent. A
  * handler may answer on any thread; the outcome is confined to the connection's event loop.
  */
-final class ResponseSlot implements Responder {
+final class ResponseSlot implements Responder.Admin {
   private static final Logger log = LoggerFactory.getLogger(ResponseSlot.class);
 
   /** How a request ended. {@code Silence}: the client wants no response ({@code acks=0}). */
@@ -30,7 +32,7 @@ final class ResponseSlot implements Responder {
   private static final Outcome SILENCE = new Outcome.Silence();
 
   private final RequestPipeline pipeline;
-  private final ApiKeys api;
+  private final short apiKey;
   private final short version;
   private final int correlationId;
   private final int frameBytes;
@@ -40,14 +42,14 @@ final class ResponseSlot implements Responder {
 
   ResponseSlot(
       RequestPipeline pipeline,
-      ApiKeys api,
+      short apiKey,
       short version,
       int correlationId,
       int frameBytes,
       long decodedBytes,
       long takenNs) {
     this.pipeline = pipeline;
-    this.api = api;
+    this.apiKey = apiKey;
     this.version = version;
     this.correlationId = correlationId;
     this.frameBytes = frameBytes;
@@ -64,8 +66,8 @@ final class ResponseSlot implements Responder {
     return decodedBytes;
   }
 
-  ApiKeys api() {
-    return api;
+  short apiKey() {
+    return apiKey;
   }
 
   /** When the request was started; see {@link io.dure.base.Clock#nowNs}. */
@@ -83,16 +85,29 @@ final class ResponseSlot implements Responder {
 
   @Override
   public void answer(ApiMessage response) {
+    send(max -> ResponseFrame.encode(ApiKeys.forId(apiKey), version, correlationId, response, max));
+  }
+
+  @Override
+  public void answer(AdminFrame.Response response) {
+    send(max -> AdminFrame.response(correlationId, response, max));
+  }
+
+  private String apiName() {
+    return apiKey == AdminFrame.API_KEY ? AdminFrame.NAME : ApiKeys.forId(apiKey).name;
+  }
+
+  /**
+   * @param encode gets the limit of the response on the heap
+   */
+  private void send(LongFunction<ResponseFrame> encode) {
     try {
-      done(
-          new Outcome.Frame(
-              ResponseFrame.encode(
-                  api, version, correlationId, response, pipeline.maxResponseBytes())));
+      done(new Outcome.Frame(encode.apply(pipeline.maxResponseBytes())));
     } catch (ResponseFrame.TooLarge e) {
-      pipeline.onResponseTooLarge(api);
+      pipeline.onResponseTooLarge(apiName());
       done(new Outcome.HangUp(""));
     } catch (RuntimeException e) {
-      log.error("an answer to {} version {} cannot be written", api.name, version, e);
+      log.error("an answer to {} version {} cannot be written", apiName(), version, e);
       done(new Outcome.HangUp("an answer that cannot be written in version " + version));
     }
   }
@@ -113,7 +128,7 @@ final class ResponseSlot implements Responder {
         .loop()
         .run(() -> {
           if (!Identity.same(outcome, PENDING)) {
-            log.error("{} version {} was answered twice", api.name, version);
+            log.error("{} version {} was answered twice", apiName(), version);
             return;
           }
           outcome = how;

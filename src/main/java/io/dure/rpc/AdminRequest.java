@@ -2,10 +2,131 @@ package io.dure.rpc;
 
 import io.dure.base.NodeId;
 import io.dure.codec.Id;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** The administrative requests that Kafka's protocol lacks. Their ids are 100 to 199. */
+/**
+ * The administrative requests that Kafka's protocol lacks. A client may send each to any broker.
+ * Their ids are 100 to 199.
+ */
 public sealed interface AdminRequest<R> extends TypedRequest<R> {
-  /** Requests the status of a node; send it to that node. */
+  /** A request for the state of one node. A broker forwards a client's request to that node. */
+  sealed interface NodeRequest<R> extends AdminRequest<R> {
+    NodeId node();
+  }
+
   @Id(100)
-  record DescribeNode(NodeId node) implements AdminRequest<NodeStatus> {}
+  record DescribeNode(NodeId node) implements NodeRequest<NodeStatus> {}
+
+  /** Requests the topics whose records the node acknowledges before it flushes them. */
+  @Id(101)
+  record ListUnflushedTopics(NodeId node) implements NodeRequest<ListUnflushedTopics.Response> {
+    public record Response(List<String> topics) {}
+  }
+
+  /** Requests the state of the node's replicas of at most {@value #MAX_PARTITIONS} partitions. */
+  @Id(102)
+  record DescribeReplicas(NodeId node, List<Partition> partitions)
+      implements NodeRequest<DescribeReplicas.Response> {
+    public static final int MAX_PARTITIONS = 200;
+
+    public DescribeReplicas {
+      if (partitions.size() > MAX_PARTITIONS) {
+        throw new IllegalArgumentException("more than " + MAX_PARTITIONS + " partitions");
+      }
+    }
+
+    public record Partition(String topic, int index) {}
+
+    /** Lacks the partitions of which the node has no open replica. */
+    public record Response(Map<Partition, ReplicaReport> replicas) {}
+  }
+
+  /** Requests the state of the controller's balancer. */
+  @Id(103)
+  record DescribeBalance() implements AdminRequest<BalanceReport> {}
+
+  /**
+   * @param maxUses empty if any number of nodes may join with the token
+   */
+  @Id(104)
+  record CreateJoinToken(int minutes, Optional<Integer> maxUses)
+      implements AdminRequest<CreateJoinToken.Response> {
+    public record Response(String token) {
+      @Override
+      public String toString() {
+        return "CreateJoinToken.Response";
+      }
+    }
+  }
+
+  /** Requests the recorded join tokens that have not expired. */
+  @Id(105)
+  record ListJoinTokens() implements AdminRequest<ListJoinTokens.Response> {
+    public record Response(List<Token> tokens) {}
+
+    /**
+     * @param endMs when it expires, in milliseconds since 1970
+     * @param creator principal and address; empty if the creation was not recorded
+     */
+    public record Token(
+        String id,
+        State state,
+        long endMs,
+        int uses,
+        Optional<Integer> maxUses,
+        Optional<String> creator) {}
+
+    public enum State {
+      ACTIVE,
+      USED,
+      REVOKED,
+      /** Another CA has replaced the one that signed the token. */
+      SUPERSEDED
+    }
+  }
+
+  /**
+   * @param endMs when the token expires; needed only if the cluster has no record of it
+   */
+  @Id(106)
+  record RevokeJoinToken(String id, Optional<Long> endMs)
+      implements AdminRequest<RevokeJoinToken.Response> {
+    public RevokeJoinToken {
+      if (!isId(id)) {
+        throw new IllegalArgumentException("the id of a join token has 16 hexadecimal digits");
+      }
+    }
+
+    public static boolean isId(String text) {
+      return text.matches("[0-9a-f]{16}");
+    }
+
+    public record Response() {}
+  }
+
+  @Id(107)
+  record DescribeAuthorities() implements AdminRequest<Authorities> {}
+
+  /** Creates a further CA, which all nodes trust. */
+  @Id(108)
+  record AddAuthority() implements AdminRequest<Authorities> {}
+
+  /** Makes all nodes use certificates of a CA. */
+  @Id(109)
+  record UseAuthority(String name) implements AdminRequest<Authorities> {}
+
+  /** Removes a CA from all nodes. */
+  @Id(110)
+  record DropAuthority(String name) implements AdminRequest<Authorities> {}
+
+  /**
+   * The CAs that the nodes trust.
+   *
+   * @param nodes their names by node id, beginning with the CA that signed the node's certificate;
+   *     none if the node does not respond
+   * @param certificates of all these CAs, in PEM format
+   */
+  record Authorities(Map<Integer, List<String>> nodes, String certificates) {}
 }

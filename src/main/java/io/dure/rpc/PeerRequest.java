@@ -106,4 +106,11 @@ public sealed interface PeerRequest<R> extends TypedRequest<R> {
     @Id(2)
     public record Rejected(String reason) implements Response {}
   }
+
+  /** Requests that the receiver forwards a request to its node, which the sender cannot reach. */
+  @Id(9)
+  record Relay(AdminRequest.NodeRequest<?> request) implements PeerRequest<Relay.Response> {
+    /** The encoded response; empty if that node does not respond. */
+    public record Response(Optional<ByteBuffer> response) {}
+  }
 }

@@ -21,6 +21,7 @@ import io.dure.config.StorageKeys;
 import io.dure.group.GroupSettings;
 import io.dure.group.consumer.ConsumerSettings;
 import io.dure.group.consumer.MigrationPolicy;
+import io.dure.rpc.NodeStatus;
 import io.dure.runtime.Node;
 import io.dure.runtime.loop.Loop;
 import io.dure.server.config.Config;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 
 /** Creates what the API handlers use, from the settings of this broker. */
 final class BrokerServicesFactory {
@@ -48,7 +50,7 @@ final class BrokerServicesFactory {
       Rng rng,
       Loop home,
       Audit audit,
-      List<String> openToAll,
+      Supplier<NodeStatus> status,
       Optional<JoinTokens> joinTokens,
       TlsStores tlsStores,
       CertificateAuthorities authorities) {
@@ -65,7 +67,7 @@ final class BrokerServicesFactory {
         new LogbackLoggers(),
         audit,
         config.authorizer(),
-        openToAll,
+        status,
         joinTokens,
         authorities,
         tlsStores,

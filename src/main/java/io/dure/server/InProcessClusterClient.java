@@ -5,9 +5,13 @@ import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
 import io.dure.config.Setting;
 import io.dure.console.node.ClusterClient;
+import io.dure.doctor.MoveTexts;
 import io.dure.log.format.BatchBuilder;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.AdminRequest.DescribeBalance;
+import io.dure.rpc.BalanceReport;
+import io.dure.rpc.BalanceReport.Move;
 import io.dure.wire.KeyHash;
 import io.dure.wire.WireError;
 import io.dure.wire.WireRecords;
@@ -17,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -35,7 +38,6 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicRe
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -61,7 +63,6 @@ final class InProcessClusterClient implements ClusterClient {
   private static final long READ_MS = 2_000;
   private static final int CHANGE_MS = 10_000;
   private static final byte TOPIC = 2;
-  private static final byte UNKNOWN = 0;
 
   private final NodeId self;
   private final Supplier<Optional<NodeClient>> nodes;
@@ -233,79 +234,31 @@ final class InProcessClusterClient implements ClusterClient {
     };
   }
 
-  /**
-   * Asks for the balancer's plan. It is returned by DescribeConfigs, as configs of a resource type
-   * that Kafka does not have: Kafka's Admin client can send no other requests than Kafka's.
-   */
   @Override
   public Optional<Plan> plan() {
-    var resources = new ArrayList<DescribeConfigsResource>();
-    for (String name : List.of("balance.state", "balance.plan")) {
-      resources.add(
-          new DescribeConfigsResource()
-              .setResourceType(UNKNOWN)
-              .setResourceName(name)
-              .setConfigurationKeys(null));
-    }
-    DescribeConfigsResponseData answer =
-        ask(
-            self,
-            ApiKeys.DESCRIBE_CONFIGS,
-            4,
-            new DescribeConfigsRequestData()
-                .setResources(resources)
-                .setIncludeDocumentation(true)
-                .setIncludeSynonyms(true),
-            READ_MS);
-    if (answer.results().stream().anyMatch(each -> each.errorCode() != WireError.NONE.code())) {
-      return Optional.empty();
-    }
-    String state = "";
-    List<PlannedMove> moves = new ArrayList<>();
-    Map<String, Long> numbers = new TreeMap<>();
-    for (var result : answer.results()) {
-      for (var told : result.configs()) {
-        if (told.name().equals("balance")) {
-          state = told.value();
-        } else if (result.resourceName().equals("balance.plan")) {
-          moves.add(planned(told));
-        } else if (told.name().startsWith("disk.") || told.name().startsWith("traffic.")) {
-          numbers.put(told.name(), Long.parseLong(told.value()));
-        }
-      }
-    }
-    return Optional.of(new Plan(state, carried(numbers), moves));
+    return nodes
+        .get()
+        .flatMap(client -> client.request(self, new DescribeBalance(), READ_MS))
+        .map(InProcessClusterClient::plan);
   }
 
-  private static List<Carried> carried(Map<String, Long> numbers) {
-    return numbers.keySet().stream()
-        .filter(name -> name.startsWith("disk."))
-        .map(name -> Integer.parseInt(name.substring(5)))
-        .sorted()
-        .map(broker ->
-            new Carried(
-                broker,
-                numbers.getOrDefault("disk." + broker, 0L),
-                numbers.getOrDefault("traffic." + broker, 0L)))
-        .toList();
+  private static Plan plan(BalanceReport report) {
+    return new Plan(
+        report.enabled() ? "on" : "paused",
+        report.loads().entrySet().stream()
+            .map(it ->
+                new Carried(it.getKey(), it.getValue().bytes(), it.getValue().bytesPerSecond()))
+            .toList(),
+        report.plan().stream().map(InProcessClusterClient::planned).toList());
   }
 
-  private static PlannedMove planned(DescribeConfigsResourceResult told) {
-    String name = told.name();
-    String[] lists = told.value().split(" -> ", 2);
+  private static PlannedMove planned(Move move) {
     return new PlannedMove(
-        name.substring(name.indexOf(' ') + 1),
-        lists[0],
-        lists[lists.length - 1],
-        lines(told.documentation()),
-        told.synonyms().stream()
-            .filter(synonym -> synonym.name().equals("ko"))
-            .flatMap(synonym -> lines(synonym.value()).stream())
-            .toList());
-  }
-
-  private static List<String> lines(@Nullable String text) {
-    return text == null ? List.of() : text.lines().toList();
+        move.name(),
+        Move.text(move.from()),
+        Move.text(move.to()),
+        move.reasons().stream().map(it -> MoveTexts.ENGLISH.of(it.code(), it.values())).toList(),
+        move.reasons().stream().map(it -> MoveTexts.KOREAN.of(it.code(), it.values())).toList());
   }
 
   @Override

@@ -16,7 +16,6 @@ import io.dure.metadata.FeatureMismatch;
 import io.dure.net.NetSettings;
 import io.dure.net.PeerLinks;
 import io.dure.net.tls.Tls;
-import io.dure.rpc.AdminRequest;
 import io.dure.runtime.Node;
 import io.dure.runtime.NodeEnvironment;
 import io.dure.runtime.host.PeerComparedClock;
@@ -334,12 +333,6 @@ final class Server {
             listeners.tls(),
             console::flushP99Ms,
             clock);
-    fresh
-        .brokerHandlers()
-        .register(
-            AdminRequest.DescribeNode.class,
-            (_, respond) ->
-                Thread.startVirtualThread(() -> respond.accept(Optional.of(status.get()))));
     ApiHandlers apis =
         ApiHandlers.of(
             BrokerServicesFactory.make(
@@ -350,10 +343,11 @@ final class Server {
                 rng,
                 home,
                 new AuditFile(disk, clock),
-                openToAll,
+                status,
                 security.joinTokens(),
                 new ListenerStores(listeners.secured(), console::refreshCertificates),
                 security.authorities(nodes, cluster)));
+    apis.reports().registerWith(fresh.brokerHandlers());
     apis.dispatcher().forNodes(home).registerWith(fresh.brokerHandlers());
     console.connect(nodes, fresh.brokerHandlers());
     security.registerWith(fresh.brokerHandlers(), this::takeUpCertificates);

@@ -31,7 +31,8 @@ public record Request(
     ClientSoftware software,
     ConnectionSignals signals,
     Executor loop,
-    int sizeBytes) {
+    int sizeBytes)
+    implements ClientCall {
   /** The principal of clients without authentication. */
   public static final String ANONYMOUS = "User:ANONYMOUS";
 }

@@ -46,6 +46,9 @@ public sealed interface RequestFrame {
     }
   }
 
+  /** A request of Dure's admin API: see {@link AdminFrame}. */
+  record Admin(int correlationId, String clientId, ByteBuffer body) implements RequestFrame {}
+
   /** A malformed request or one that is not served; the reason is for the log. */
   record Refused(String reason) implements RequestFrame {}
 
@@ -73,6 +76,9 @@ public sealed interface RequestFrame {
     }
     if (key == JoinRequest.API_KEY) {
       return JoinRequest.read(frame);
+    }
+    if (key == AdminFrame.API_KEY) {
+      return AdminFrame.read(frame);
     }
     if (!ApiKeys.hasId(key) || !served.contains(ApiKeys.forId(key))) {
       return new Refused("unknown or unserved API key " + key);

@@ -14,6 +14,11 @@ public interface RequestSink {
    */
   void dispatch(Request request, Responder responder);
 
+  /** As {@link #dispatch}, for the admin API. */
+  default void dispatchAdmin(ClientCall.Admin request, Responder.Admin responder) {
+    responder.hangUp("no handler for " + AdminFrame.NAME);
+  }
+
   /**
    * The APIs that have a handler. Only these are announced; a request for another one closes its
    * connection.

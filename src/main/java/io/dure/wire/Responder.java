@@ -19,4 +19,9 @@ public interface Responder {
    * sent.
    */
   void hangUp(String reason);
+
+  /** The responder of a request of the admin API. */
+  interface Admin extends Responder {
+    void answer(AdminFrame.Response response);
+  }
 }

@@ -24,8 +24,8 @@ class PlannerTest {
 
   private static final Layout THREE = new Layout(brokers(3), dealt(0, 60, 3, 3, 100));
 
-  private static List<Reason.Kind> kinds(List<Move> moves) {
-    return moves.stream().map(move -> move.reasons().getFirst().kind()).distinct().toList();
+  private static List<Reason.Code> kinds(List<Move> moves) {
+    return moves.stream().map(move -> move.reasons().getFirst().code()).distinct().toList();
   }
 
   private static long bytes(List<Move> moves) {
@@ -49,11 +49,7 @@ class PlannerTest {
     assertThat(bytes(moves)).isEqualTo(45 * 100);
     assertThat(moves).allMatch(move -> move.added().equals(List.of(new NodeId(4))));
     assertThat(moves.getFirst().reasons().getFirst())
-        .isEqualTo(
-            new Reason(
-                Reason.Kind.TOPIC_UNEVEN,
-                "of t0 broker 1 has 60 copies and broker 4 has 0",
-                "t0의 복제본이 브로커 1에 60개, 브로커 4에 0개 있습니다"));
+        .isEqualTo(new Reason(Reason.Code.TOPIC_UNEVEN, List.of("t0", "1", "60", "4", "0")));
     assertThat(Planner.plan(then, ImbalanceTolerance.DEFAULT, ALL)).isEmpty();
   }
 
@@ -98,8 +94,8 @@ class PlannerTest {
     assertThat(copies(then)).containsExactly(60, 0, 60, 60, 0);
     assertThat(leads(then)).containsExactly(20, 0, 20, 20, 0);
     assertThat(bytes(moves)).isEqualTo(72 * 100);
-    assertThat(moves.getFirst().reasons().getFirst().text())
-        .isEqualTo("broker 2 is to be emptied: its copies are made on others");
+    assertThat(moves.getFirst().reasons().getFirst())
+        .isEqualTo(new Reason(Reason.Code.DECOMMISSIONED, List.of("2")));
   }
 
   @Test
@@ -115,7 +111,7 @@ class PlannerTest {
 
     assertThat(copies(after(lost, moves))).containsExactly(12, 12, 12, 0);
     assertThat(bytes(moves)).isEqualTo(9 * 100);
-    assertThat(moves.getFirst().reasons().getFirst().kind()).isEqualTo(Reason.Kind.LOST);
+    assertThat(moves.getFirst().reasons().getFirst().code()).isEqualTo(Reason.Code.LOST);
   }
 
   /**
@@ -174,7 +170,7 @@ class PlannerTest {
 
     assertThat(copies(after(layout, moves))).containsExactly(6, 6, 6);
     assertThat(leads(after(layout, moves))).containsExactly(2, 2, 2);
-    assertThat(kinds(moves)).containsExactly(Reason.Kind.COPIES_MISSING);
+    assertThat(kinds(moves)).containsExactly(Reason.Code.COPIES_MISSING);
     assertThat(Layout.copiesByDefault(3, 1)).isEqualTo(1);
     assertThat(Layout.copiesByDefault(3, 2)).isEqualTo(1);
     assertThat(Layout.copiesByDefault(3, 9)).isEqualTo(3);
@@ -262,7 +258,7 @@ class PlannerTest {
     long[] disks = Clusters.disks(after(layout, moves));
     assertThat(Math.abs(disks[0] - disks[1])).isLessThan(10L << 30);
     assertThat(copies(after(layout, moves))).containsExactly(10, 10);
-    assertThat(kinds(moves)).containsExactly(Reason.Kind.DISK_UNEVEN);
+    assertThat(kinds(moves)).containsExactly(Reason.Code.DISK_UNEVEN);
     assertThat(Planner.plan(after(layout, moves), ImbalanceTolerance.DEFAULT, ALL)).isEmpty();
   }
 
@@ -314,7 +310,7 @@ class PlannerTest {
 
     List<Move> moves = Planner.plan(layout, ImbalanceTolerance.DEFAULT, ALL);
 
-    assertThat(kinds(moves)).containsExactly(Reason.Kind.TRAFFIC_UNEVEN);
+    assertThat(kinds(moves)).containsExactly(Reason.Code.TRAFFIC_UNEVEN);
     assertThat(leads(after(layout, moves))).containsExactly(10, 10);
     assertThat(Planner.plan(after(layout, moves), ImbalanceTolerance.DEFAULT, ALL)).isEmpty();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Clock;
 import io.dure.base.MemoryBudget;
+import io.dure.broker.admin.AdminScene;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.BrokerSettings;
 import io.dure.broker.request.CertificateAuthorities;
@@ -43,7 +44,7 @@ class ApiHandlersTest {
                 new FakeLoggers(),
                 (what, who) -> {},
                 Optional.empty(),
-                List.of(),
+                () -> AdminScene.STATUS,
                 Optional.empty(),
                 CertificateAuthorities.NONE,
                 TlsStores.NONE,

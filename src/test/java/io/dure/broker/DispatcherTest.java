@@ -3,21 +3,27 @@ package io.dure.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.Endpoint;
+import io.dure.broker.admin.AdminScene;
 import io.dure.broker.request.Access;
 import io.dure.broker.security.AccessLog;
 import io.dure.broker.security.Authorization;
 import io.dure.broker.security.DeniedOperation;
 import io.dure.metadata.MetadataRecord;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.RequestCodec;
 import io.dure.security.Acl;
 import io.dure.security.AclOperation;
 import io.dure.security.Authorizer;
 import io.dure.security.PermissionType;
 import io.dure.security.ResourcePattern;
 import io.dure.security.ResourceType;
+import io.dure.wire.AdminFrame;
+import io.dure.wire.ClientCall;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
 import io.dure.wire.Request;
 import io.dure.wire.Responder;
+import io.dure.wire.WireError;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -57,10 +63,16 @@ class DispatcherTest {
               seen.add(context.access());
               reply.send(new ProduceResponseData());
             })
+        .admin(new AdminScene().secureApi())
         .build(cluster, new Authorization(authorizer, cluster, log), cluster.quotas());
   }
 
-  private final class Ends implements Responder {
+  private final class Ends implements Responder.Admin {
+    @Override
+    public void answer(AdminFrame.Response response) {
+      ends.add(WireError.of(response.errorCode()).name());
+    }
+
     @Override
     public void answer(ApiMessage response) {
       ends.add("answered");
@@ -108,6 +120,34 @@ class DispatcherTest {
                 Acl.ANY_HOST,
                 AclOperation.READ,
                 PermissionType.ALLOW)));
+  }
+
+  @Test
+  void adminRequestWaitsForTheAclsAndItsDenialIsRecorded() {
+    cluster.caughtUp = false;
+    dispatcher(Optional.of(AUTHORIZER))
+        .dispatchAdmin(
+            new ClientCall.Admin(
+                RequestCodec.encode(new AdminRequest.AddAuthority()),
+                "client",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 50_000),
+                new Endpoint("host1", 9091),
+                "User:ann",
+                ClientSoftware.UNKNOWN,
+                ConnectionSignals.NONE,
+                cluster.loop,
+                100),
+            new Ends());
+    cluster.loop.pass(100);
+    assertThat(ends).isEmpty();
+
+    cluster.caughtUp = true;
+    cluster.loop.pass(100);
+
+    assertThat(ends).containsExactly("CLUSTER_AUTHORIZATION_FAILED");
+    assertThat(log.denials())
+        .extracting(it -> it.subject().operation())
+        .containsExactly(AclOperation.ALTER);
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.dure.base.Clock;
 import io.dure.base.MemoryBudget;
 import io.dure.base.PartitionId;
 import io.dure.base.TopicId;
+import io.dure.broker.admin.AdminScene;
 import io.dure.broker.quota.QuotaWindow;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.BrokerSettings;
@@ -126,7 +127,7 @@ final class RightsScene {
         loggers,
         (who, what) -> audited.add(who + " " + what),
         Optional.of(new Authorizer(Set.of(), false)),
-        List.of(),
+        () -> AdminScene.STATUS,
         Optional.empty(),
         CertificateAuthorities.NONE,
         TlsStores.NONE,

@@ -3,8 +3,8 @@ package io.dure.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.cli.ClusterView.Partition;
-import io.dure.cli.NodeReports.Copy;
 import io.dure.cli.TerminalOutput.Cell;
+import io.dure.rpc.ReplicaReport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SurvivingReplicasTest {
   private static final int INCOMPLETE = -2;
 
-  private final Map<Integer, Copy> told = new HashMap<>();
+  private final Map<Integer, ReplicaReport> told = new HashMap<>();
 
   private SurvivingReplicas left() {
     var partition =
@@ -35,8 +35,8 @@ class SurvivingReplicasTest {
     return new SurvivingReplicas(partition, Set.of(1, 2, 4), told);
   }
 
-  private static Copy complete(int joinedEpoch, long end) {
-    return new Copy(joinedEpoch, joinedEpoch, 10, end, 2048, Optional.empty());
+  private static ReplicaReport complete(int joinedEpoch, long end) {
+    return new ReplicaReport(joinedEpoch, joinedEpoch, 10, end, 2048, Optional.empty());
   }
 
   private List<String> lines() {
@@ -85,7 +85,9 @@ class SurvivingReplicasTest {
 
   @Test
   void anIncompleteCopyLeadsOnlyWhereNoOtherIsLeft() {
-    told.put(1, new Copy(INCOMPLETE, 7, 0, 95, 1, Optional.of("incomplete: a file is shorter")));
+    told.put(
+        1,
+        new ReplicaReport(INCOMPLETE, 7, 0, 95, 1, Optional.of("incomplete: a file is shorter")));
     assertThat(left().wouldLead()).contains(1);
     assertThat(lines().getFirst()).contains("incomplete: a file is shorter; would lead");
 
@@ -97,7 +99,9 @@ class SurvivingReplicasTest {
   @Test
   void aCopyThatIsBeingMadeLeadsWhereItHoldsMost() {
     told.put(4, complete(-1, 40));
-    told.put(1, new Copy(INCOMPLETE, -1, 0, 0, 0, Optional.of("incomplete: a file is missing")));
+    told.put(
+        1,
+        new ReplicaReport(INCOMPLETE, -1, 0, 0, 0, Optional.of("incomplete: a file is missing")));
     assertThat(left().wouldLead()).contains(4);
 
     told.put(2, complete(3, 30));
@@ -107,7 +111,10 @@ class SurvivingReplicasTest {
 
   @Test
   void aCopyWhoseDiskHasFailedNeverLeads() {
-    told.put(1, new Copy(INCOMPLETE, -1, -1, -1, 0, Optional.of("its disk has failed: I/O error")));
+    told.put(
+        1,
+        new ReplicaReport(
+            INCOMPLETE, -1, -1, -1, 0, Optional.of("its disk has failed: I/O error")));
 
     assertThat(left().wouldLead()).isEmpty();
     assertThat(left().outOfUse()).containsExactly(1);

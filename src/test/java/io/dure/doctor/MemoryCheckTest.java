@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 class MemoryCheckTest {
   private static List<Finding> findings(MemoryShare share, long usedMib) {
     var use = new MemoryUse(share, 100 << 20, usedMib << 20, 7, 5);
-    List<MemoryUse> reported = MemoryUse.parseAll(List.of(use.text(), "future:1:1:0:0", ""));
-    return MemoryCheck.of(Map.of(2, reported));
+    return MemoryCheck.of(Map.of(2, List.of(use)));
   }
 
   @Test

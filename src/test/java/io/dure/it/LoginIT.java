@@ -3,8 +3,10 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.dure.cli.DureAdmin;
 import io.dure.net.login.TokenIssuer;
 import io.dure.net.tls.CertificateAuthority;
+import io.dure.rpc.AdminRequest.DescribeBalance;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -197,6 +199,10 @@ class LoginIT {
     try (var cluster = ClusterFork.start(1, folder, settings.toArray(String[]::new));
         Admin admin = admin(cluster, client)) {
       assertThat(ids(admin)).containsExactly(1);
+      var connection = new HashMap<>(client);
+      connection.put("bootstrap.servers", cluster.bootstrap());
+      assertThat(DureAdmin.of(connection, 10_000).call(new DescribeBalance()).brokers())
+          .containsOnlyKeys(1);
     }
   }
 }

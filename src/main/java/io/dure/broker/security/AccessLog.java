@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +71,7 @@ public final class AccessLog {
   }
 
   /** A client has asked for something, and was allowed or denied it. */
-  void decided(ApiKeys api, DeniedOperation.Subject subject, Decision decision) {
+  void decided(String api, DeniedOperation.Subject subject, Decision decision) {
     if (decision.allowed()) {
       if (LOG.isDebugEnabled()) {
         LOG.debug("{}", line(api, subject, decision));
@@ -85,7 +84,7 @@ public final class AccessLog {
   }
 
   /** A list has, or has not, something that the client did not ask for by name. */
-  void filtered(ApiKeys api, DeniedOperation.Subject subject, Decision decision) {
+  void filtered(String api, DeniedOperation.Subject subject, Decision decision) {
     if (LOG.isTraceEnabled()) {
       LOG.trace("{}", line(api, subject, decision));
     }
@@ -119,7 +118,7 @@ public final class AccessLog {
     return lines <= MOST_LINES_PER_SECOND;
   }
 
-  private static String line(ApiKeys api, DeniedOperation.Subject subject, Decision decision) {
+  private static String line(String api, DeniedOperation.Subject subject, Decision decision) {
     // Names are free text of the client: control characters in them must not start another line.
     return PrintableText.escape(
         "Principal = %s is %s operation = %s from host = %s on resource = %s:LITERAL:%s for request = %s with resourceRefCount = 1 based on rule %s"
@@ -130,7 +129,7 @@ public final class AccessLog {
                 subject.host(),
                 typeName(subject.type()),
                 subject.name(),
-                api.name,
+                api,
                 rule(decision)));
   }
 

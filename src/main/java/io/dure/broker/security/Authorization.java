@@ -3,6 +3,7 @@ package io.dure.broker.security;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Cluster;
 import io.dure.security.Authorizer;
+import io.dure.wire.AdminFrame;
 import java.util.Optional;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -34,11 +35,20 @@ public final class Authorization {
    * @param host the client's IP address
    */
   public Optional<Access> of(ApiKeys api, String principal, String host) {
+    return of(api.name, needsRights(api), principal, host);
+  }
+
+  /** As {@link #of(ApiKeys, String, String)}, for a request of the admin API. */
+  public Optional<Access> ofAdmin(String principal, String host) {
+    return of(AdminFrame.NAME, true, principal, host);
+  }
+
+  private Optional<Access> of(String api, boolean needsRights, String principal, String host) {
     if (authorizer.isEmpty()) {
       return EVERYTHING;
     }
     Authorizer rules = authorizer.get();
-    if (needsRights(api) && !rules.isSuperUser(principal) && !cluster.hasCaughtUp()) {
+    if (needsRights && !rules.isSuperUser(principal) && !cluster.hasCaughtUp()) {
       return Optional.empty();
     }
     return Optional.of(

@@ -6,10 +6,9 @@ import io.dure.security.AclOperation;
 import io.dure.security.ClientRights;
 import io.dure.security.Decision;
 import io.dure.security.ResourceType;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The rights of the client that has sent one request. */
-record ClientAccess(ClientRights rights, ApiKeys api, AccessLog log) implements Access {
+record ClientAccess(ClientRights rights, String api, AccessLog log) implements Access {
   @Override
   public boolean allows(AclOperation operation, ResourceType type, String name) {
     Decision decision = rights.decide(operation, type, name);

@@ -3,7 +3,9 @@ package io.dure.cli.demo;
 import io.dure.cli.BalanceView;
 import io.dure.cli.ClusterView;
 import io.dure.cli.CommandException;
+import io.dure.cli.DureAdmin;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -69,9 +71,10 @@ final class ScalingSteps {
     boolean empty = isWithin(() -> copiesOf(everything(), DemoBrokers.LATECOMER) == 0);
     long emptyMs = (System.nanoTime() - startedNs) / 1_000_000;
     int status = demoContext.demoBrokers().stop(DemoBrokers.LATECOMER);
+    DureAdmin balancer =
+        DureAdmin.of(Map.of("bootstrap.servers", demoContext.demoBrokers().bootstrap()), 10_000);
     boolean forgotten =
-        isWithin(() ->
-            !BalanceView.read(demoContext.admin()).brokers().containsKey(DemoBrokers.LATECOMER));
+        isWithin(() -> !BalanceView.read(balancer).brokers().containsKey(DemoBrokers.LATECOMER));
     boolean even = isWithin(() -> isEven(DemoContext.FOUNDERS));
     demoContext
         .promiseResults()

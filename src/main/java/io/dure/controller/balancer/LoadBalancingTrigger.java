@@ -148,7 +148,7 @@ final class LoadBalancingTrigger {
   private static boolean isByWeight(List<Move> moves) {
     return moves.stream()
         .flatMap(move -> move.reasons().stream())
-        .map(Reason::kind)
-        .anyMatch(kind -> kind == Reason.Kind.DISK_UNEVEN || kind == Reason.Kind.TRAFFIC_UNEVEN);
+        .map(Reason::code)
+        .anyMatch(code -> code == Reason.Code.DISK_UNEVEN || code == Reason.Code.TRAFFIC_UNEVEN);
   }
 }

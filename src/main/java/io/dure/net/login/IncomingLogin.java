@@ -95,6 +95,7 @@ public final class IncomingLogin {
       case RequestFrame.Hello _,
           RequestFrame.HelloOfOther _,
           RequestFrame.Join _,
+          RequestFrame.Admin _,
           RequestFrame.TooLarge _,
           RequestFrame.Refused _ ->
           new LoginStep.HangUp(

@@ -4,9 +4,11 @@ import static io.dure.base.ProgramName.DURE;
 
 import io.dure.base.NodeId;
 import io.dure.broker.NodeClient;
+import io.dure.broker.request.AdminRejection;
 import io.dure.broker.request.CertificateAuthorities;
 import io.dure.metadata.ClusterImage;
 import io.dure.pki.Authorities;
+import io.dure.rpc.AdminRequest;
 import io.dure.rpc.PeerRequest;
 import io.dure.rpc.PeerRequest.Authorities.Rejected;
 import io.dure.rpc.PeerRequest.Authorities.Response;
@@ -61,14 +63,14 @@ public final class AuthorityRollout implements CertificateAuthorities {
   private record Told(SortedMap<Integer, Authorities> nodes, SortedMap<Integer, String> missing) {}
 
   @Override
-  public synchronized Answer take(Step step, String name) {
+  public synchronized AdminRequest.Authorities take(Step step, String name) throws AdminRejection {
     try {
       Told told = ask(Optional.empty(), ONCE, ANSWER_MS);
       if (step == Step.SHOW) {
         return shown(told);
       }
       if (!told.missing().isEmpty()) {
-        return new Answer.Refused("nothing was changed: " + reasons(told));
+        throw new AdminRejection("nothing was changed: " + reasons(told));
       }
       Authorities next =
           switch (step) {
@@ -81,12 +83,13 @@ public final class AuthorityRollout implements CertificateAuthorities {
               Optional.of(next.keyPem() + next.certificatePem()),
               step == Step.DROP ? DROP_ATTEMPTS_MS : ONCE,
               APPLY_MS);
-      return after.missing().isEmpty()
-          ? shown(after)
-          : new Answer.Refused(
-              "not all nodes have taken this step, so repeat it: " + reasons(after));
+      if (!after.missing().isEmpty()) {
+        throw new AdminRejection(
+            "not all nodes have taken this step, so repeat it: " + reasons(after));
+      }
+      return shown(after);
     } catch (AuthorityChange.Refused e) {
-      return new Answer.Refused(String.valueOf(e.getMessage()));
+      throw new AdminRejection(String.valueOf(e.getMessage()));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot make a certificate authority", e);
     }
@@ -162,7 +165,7 @@ public final class AuthorityRollout implements CertificateAuthorities {
         .collect(Collectors.joining("; "));
   }
 
-  private static Answer shown(Told told) throws GeneralSecurityException {
+  private static AdminRequest.Authorities shown(Told told) throws GeneralSecurityException {
     var names = new TreeMap<Integer, List<String>>();
     told.nodes()
         .forEach(
@@ -173,6 +176,6 @@ public final class AuthorityRollout implements CertificateAuthorities {
         told.nodes().values().stream().flatMap(has -> has.trusted().stream()).distinct().toList()) {
       certificates.append(each.certificatePem());
     }
-    return new Answer.Trusted(names, certificates.toString());
+    return new AdminRequest.Authorities(names, certificates.toString());
   }
 }

@@ -2,6 +2,7 @@ package io.dure.server.secure;
 
 import static io.dure.base.ProgramName.DURE;
 
+import io.dure.broker.request.AdminRejection;
 import io.dure.broker.request.Cluster;
 import io.dure.broker.request.JoinTokens;
 import io.dure.controller.api.CommandResult.Result;
@@ -9,15 +10,17 @@ import io.dure.metadata.JoinTokenEvent;
 import io.dure.metadata.JoinTokenImage;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
+import io.dure.rpc.AdminRequest.CreateJoinToken;
+import io.dure.rpc.AdminRequest.ListJoinTokens;
+import io.dure.rpc.AdminRequest.ListJoinTokens.State;
+import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.wire.WireError;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,11 +59,13 @@ public final class NodeJoinTokens implements JoinTokens {
   }
 
   @Override
-  public String create(int minutes, OptionalInt maxUses, String client) throws Rejected {
+  public CreateJoinToken.Response create(CreateJoinToken request, String client)
+      throws AdminRejection {
+    int minutes = request.minutes();
+    OptionalInt maxUses = request.maxUses().map(OptionalInt::of).orElse(OptionalInt.empty());
     int uses = maxUses.orElse(1);
     if (minutes < 1 || minutes > JoinToken.MAX_MINUTES || uses < 1 || uses > JoinToken.MAX_USES) {
-      throw new Rejected(
-          WireError.INVALID_REQUEST,
+      throw new AdminRejection(
           "A join token is valid for 1 to %d minutes, and its limit is 1 to %d uses."
               .formatted(JoinToken.MAX_MINUTES, JoinToken.MAX_USES));
     }
@@ -77,7 +82,7 @@ public final class NodeJoinTokens implements JoinTokens {
       require(result);
     }
     logCreation(created);
-    return token.text();
+    return new CreateJoinToken.Response(token.text());
   }
 
   private static void logCreation(JoinTokenImage token) {
@@ -89,13 +94,13 @@ public final class NodeJoinTokens implements JoinTokens {
         token.isLimited() ? token.maxUses() : "unlimited");
   }
 
-  private static void require(Optional<Result> decided) throws Rejected {
+  private static void require(Optional<Result> decided) throws AdminRejection {
     Result result =
         decided.orElseThrow(() ->
-            new Rejected(
+            new AdminRejection(
                 WireError.REQUEST_TIMED_OUT, "No active controller could be reached in time."));
     if (!result.isDone()) {
-      throw new Rejected(result.error(), result.message().orElse(""));
+      throw new AdminRejection(result.error(), result.message().orElse(""));
     }
   }
 
@@ -116,16 +121,27 @@ public final class NodeJoinTokens implements JoinTokens {
   }
 
   @Override
-  public List<Listed> list() {
+  public ListJoinTokens.Response list() {
     try {
       String ofCurrentCa = JoinToken.idPrefix(security.authorities().current());
-      return cluster.image().joinTokens().values().stream()
-          .filter(token -> token.endMs() > cluster.wallMs())
-          .map(token -> new Listed(token, state(token, ofCurrentCa)))
-          .toList();
+      return new ListJoinTokens.Response(
+          cluster.image().joinTokens().values().stream()
+              .filter(token -> token.endMs() > cluster.wallMs())
+              .map(token -> listed(token, state(token, ofCurrentCa)))
+              .toList());
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot encode the CA's certificate", e);
     }
+  }
+
+  private static ListJoinTokens.Token listed(JoinTokenImage token, State state) {
+    return new ListJoinTokens.Token(
+        token.id(),
+        state,
+        token.endMs(),
+        token.uses(),
+        token.isLimited() ? Optional.of(token.maxUses()) : Optional.empty(),
+        Optional.of(token.creator()).filter(creator -> !creator.isEmpty()));
   }
 
   private static State state(JoinTokenImage token, String ofCurrentCa) {
@@ -139,11 +155,13 @@ public final class NodeJoinTokens implements JoinTokens {
   }
 
   @Override
-  public void revoke(String id, OptionalLong endMs, String client) throws Rejected {
+  public RevokeJoinToken.Response revoke(RevokeJoinToken request, String client)
+      throws AdminRejection {
+    String id = request.id();
+    Optional<Long> endMs = request.endMs();
     Optional<JoinTokenImage> token = endMs.isPresent() ? recorded(id) : awaitRecorded(id);
     if (token.isEmpty() && endMs.isEmpty()) {
-      throw new Rejected(
-          WireError.INVALID_REQUEST,
+      throw new AdminRejection(
           "The cluster has no record of join token %s. Check the id with %s token list, or pass the token itself instead of its id."
               .formatted(id, DURE));
     }
@@ -151,8 +169,9 @@ public final class NodeJoinTokens implements JoinTokens {
         recorder.record(
             JoinTokenEvent.REVOKE,
             token.orElseGet(() ->
-                unused(id, Instant.ofEpochMilli(endMs.getAsLong()), OptionalInt.empty(), ""))));
+                unused(id, Instant.ofEpochMilli(endMs.orElseThrow()), OptionalInt.empty(), ""))));
     log.info("join token {} was revoked by {}", id, client);
+    return new RevokeJoinToken.Response();
   }
 
   /** The token may just have been created through another broker. */

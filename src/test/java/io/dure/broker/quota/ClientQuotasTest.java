@@ -2,6 +2,7 @@ package io.dure.broker.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.base.QuotaWait;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.request.Allowance;
 import io.dure.metadata.MetadataRecord;
@@ -109,9 +110,15 @@ class ClientQuotasTest {
     produce("ann", "an id", 1_600);
     cluster.loop.pass(7_000);
 
-    assertThat(quotas.recentWaits().getFirst().text())
-        .isEqualTo(
-            "client=client-id+an+id&quota=producer_byte_rate&limit=100.0&waitedMs=5000&overForMs=2000&client-id=");
+    assertThat(quotas.recentWaits())
+        .containsExactly(
+            new QuotaWait(
+                "client-id an id",
+                "producer_byte_rate",
+                100,
+                Map.of("client-id", ""),
+                5_000,
+                2_000));
 
     cluster.loop.pass(11 * 60_000);
     assertThat(quotas.recentWaits()).isEmpty();

@@ -55,9 +55,9 @@ class AccessLogTest {
   /** Programs take these lines apart by their words. */
   @Test
   void aDenialReadsAsInKafka() {
-    log.decided(ApiKeys.FETCH, read("orders"), DENIED);
+    log.decided(ApiKeys.FETCH.name, read("orders"), DENIED);
     log.decided(
-        ApiKeys.FETCH,
+        ApiKeys.FETCH.name,
         read("bills"),
         new Decision.ByAcl(
             new Acl(
@@ -82,7 +82,7 @@ class AccessLogTest {
   @Test
   void whatIsRepeatedIsLoggedOnceAMinuteAndCounted() {
     for (int second = 0; second < 90; second++) {
-      log.decided(ApiKeys.FETCH, read("orders"), DENIED);
+      log.decided(ApiKeys.FETCH.name, read("orders"), DENIED);
       nowMs += 1_000;
     }
 
@@ -92,14 +92,14 @@ class AccessLogTest {
 
   @Test
   void whatIsAllowedOrNotAskedForIsLoggedOnRequestOnly() {
-    log.decided(ApiKeys.FETCH, read("orders"), new Decision.SuperUser());
-    log.filtered(ApiKeys.METADATA, read("orders"), DENIED);
+    log.decided(ApiKeys.FETCH.name, read("orders"), new Decision.SuperUser());
+    log.filtered(ApiKeys.METADATA.name, read("orders"), DENIED);
     assertThat(lines()).isEmpty();
     assertThat(log.denials()).isEmpty();
 
     logger.setLevel(Level.TRACE);
-    log.decided(ApiKeys.FETCH, read("orders"), new Decision.SuperUser());
-    log.filtered(ApiKeys.METADATA, read("orders"), DENIED);
+    log.decided(ApiKeys.FETCH.name, read("orders"), new Decision.SuperUser());
+    log.filtered(ApiKeys.METADATA.name, read("orders"), DENIED);
     assertThat(lines())
         .hasSize(2)
         .anyMatch(line -> line.contains("is Allowed") && line.endsWith("SuperUser"));
@@ -107,7 +107,7 @@ class AccessLogTest {
 
   @Test
   void aNameCannotStartAnotherLine() {
-    log.decided(ApiKeys.FETCH, read("a\nPrincipal = User:bob"), DENIED);
+    log.decided(ApiKeys.FETCH.name, read("a\nPrincipal = User:bob"), DENIED);
 
     assertThat(lines()).singleElement().asString().doesNotContain("\n");
   }
@@ -115,7 +115,7 @@ class AccessLogTest {
   @Test
   void theOldestDenialsGiveWay() {
     for (int i = 0; i < 2_000; i++) {
-      log.decided(ApiKeys.FETCH, read("t" + i), DENIED);
+      log.decided(ApiKeys.FETCH.name, read("t" + i), DENIED);
       nowMs++;
     }
 
@@ -128,12 +128,12 @@ class AccessLogTest {
   @Test
   void manyDenialsAtOnceDoNotFillTheLog() {
     for (int i = 0; i < 2_000; i++) {
-      log.decided(ApiKeys.METADATA, read("t" + i), DENIED);
+      log.decided(ApiKeys.METADATA.name, read("t" + i), DENIED);
     }
     assertThat(lines()).hasSize(101).last().asString().contains("the others are left out");
 
     nowMs += 1_000;
-    log.decided(ApiKeys.METADATA, read("later"), DENIED);
+    log.decided(ApiKeys.METADATA.name, read("later"), DENIED);
     assertThat(lines()).last().asString().contains("Topic:LITERAL:later");
   }
 
@@ -147,7 +147,7 @@ class AccessLogTest {
             AclOperation.READ,
             PermissionType.DENY);
 
-    log.decided(ApiKeys.FETCH, read("orders"), new Decision.ByAcl(acl));
+    log.decided(ApiKeys.FETCH.name, read("orders"), new Decision.ByAcl(acl));
 
     assertThat(log.denials().getFirst().remedy()).isEmpty();
   }

@@ -27,7 +27,7 @@ class ClientAccessTest {
     var before =
         new ClientAccess(
             authorizer.rightsOf("User:ann", "10.0.0.1", ClusterImage.EMPTY.acls()),
-            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT.name,
             new AccessLog(() -> 0));
     var acl =
         new Acl(

@@ -7,12 +7,15 @@ import io.dure.base.NodeId;
 import io.dure.broker.ControllerRequestHandler;
 import io.dure.broker.FakeCluster;
 import io.dure.broker.RealController;
-import io.dure.broker.request.JoinTokens;
+import io.dure.broker.request.AdminRejection;
 import io.dure.metadata.MetadataRecord;
 import io.dure.pki.Authorities;
 import io.dure.pki.ClusterAuthority;
 import io.dure.pki.JoinToken;
 import io.dure.pki.PendingToken;
+import io.dure.rpc.AdminRequest.CreateJoinToken;
+import io.dure.rpc.AdminRequest.ListJoinTokens;
+import io.dure.rpc.AdminRequest.RevokeJoinToken;
 import io.dure.runtime.loop.SystemClock;
 import io.dure.runtime.loop.SystemRng;
 import io.dure.wire.JoinRequest.Answer;
@@ -21,7 +24,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,33 +63,36 @@ class JoinAdmissionTest {
     return new JoinAdmission(security, Optional.of(cluster)).decide(token, "10.0.0.2");
   }
 
-  private List<JoinTokens.State> states() {
-    return tokens.list().stream().map(JoinTokens.Listed::state).toList();
+  private String create(int minutes, Optional<Integer> maxUses) throws AdminRejection {
+    return tokens.create(new CreateJoinToken(minutes, maxUses), "ann").token();
+  }
+
+  private List<ListJoinTokens.State> states() {
+    return tokens.list().tokens().stream().map(ListJoinTokens.Token::state).toList();
   }
 
   @Test
   void limitedTokenIsUsedUp() throws Exception {
-    String token = tokens.create(30, OptionalInt.of(1), "ann");
-    assertThat(states()).containsExactly(JoinTokens.State.ACTIVE);
+    String token = create(30, Optional.of(1));
+    assertThat(states()).containsExactly(ListJoinTokens.State.ACTIVE);
 
     assertThat(join(token)).isInstanceOf(Answer.Accepted.class);
     assertThat(join(token)).isInstanceOf(Answer.Refused.class);
-    assertThat(states()).containsExactly(JoinTokens.State.USED);
+    assertThat(states()).containsExactly(ListJoinTokens.State.USED);
   }
 
   @Test
   void unrecordedTokenWorksUntilItIsRevokedAndItsSuccessorIsAnother() throws Exception {
     JoinToken token = security.joinToken(JoinToken.LIFE, OptionalInt.empty());
-    tokens.revoke(token.id(), OptionalLong.of(token.end().toEpochMilli()), "ann");
+    tokens.revoke(new RevokeJoinToken(token.id(), Optional.of(token.end().toEpochMilli())), "ann");
 
     assertThat(join(token.text())).isInstanceOf(Answer.Refused.class);
-    assertThat(join(tokens.create(30, OptionalInt.empty(), "ann")))
-        .isInstanceOf(Answer.Accepted.class);
+    assertThat(join(create(30, Optional.empty()))).isInstanceOf(Answer.Accepted.class);
   }
 
   @Test
   void withoutControllerOnlyUnreportedLocalTokenWithoutLimitIsAccepted() throws Exception {
-    String reported = tokens.create(60, OptionalInt.empty(), "ann");
+    String reported = create(60, Optional.empty());
     loseController();
     JoinToken local = security.joinToken(JoinToken.LIFE, OptionalInt.empty());
     JoinToken limited = security.joinToken(JoinToken.LIFE, OptionalInt.of(1));
@@ -102,13 +107,13 @@ class JoinAdmissionTest {
     RealController.attach(cluster);
     tokens.recordPending();
     assertThat(PendingToken.in(data)).isEmpty();
-    assertThat(tokens.list()).hasSize(3);
+    assertThat(tokens.list().tokens()).hasSize(3);
   }
 
   @Test
   void oneOfTwoVotersAdmitsTheOtherOnceItHasCaughtUp() throws Exception {
     voters(2);
-    String token = tokens.create(30, OptionalInt.empty(), "ann");
+    String token = create(30, Optional.empty());
     loseController();
 
     assertThat(join(token)).isInstanceOf(Answer.Accepted.class);
@@ -118,15 +123,14 @@ class JoinAdmissionTest {
 
   @Test
   void brokerEnforcesTheCommandsRanges() {
-    assertThatThrownBy(() -> tokens.create(43_201, OptionalInt.empty(), "ann"))
+    assertThatThrownBy(() -> create(43_201, Optional.empty()))
         .hasMessageContaining("1 to 43200 minutes");
-    assertThatThrownBy(() -> tokens.create(30, OptionalInt.of(0), "ann"))
-        .isInstanceOf(JoinTokens.Rejected.class);
+    assertThatThrownBy(() -> create(30, Optional.of(0))).isInstanceOf(AdminRejection.class);
   }
 
   @Test
   void tokenOfReplacedCaIsRejected() throws Exception {
-    String token = tokens.create(30, OptionalInt.empty(), "ann");
+    String token = create(30, Optional.empty());
     ClusterAuthority first = security.authorities().current();
     ClusterAuthority second = ClusterAuthority.create(Instant.now());
     while (JoinToken.idPrefix(second).equals(JoinToken.idPrefix(first))) {
@@ -139,6 +143,6 @@ class JoinAdmissionTest {
         .isEmpty();
 
     assertThat(join(token)).isInstanceOf(Answer.Refused.class);
-    assertThat(states()).containsExactly(JoinTokens.State.SUPERSEDED);
+    assertThat(states()).containsExactly(ListJoinTokens.State.SUPERSEDED);
   }
 }

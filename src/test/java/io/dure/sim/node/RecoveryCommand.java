@@ -3,16 +3,19 @@ package io.dure.sim.node;
 import io.dure.base.Endpoint;
 import io.dure.base.NodeId;
 import io.dure.broker.NodeCluster;
-import io.dure.broker.config.DescribeNodeHandler;
+import io.dure.broker.admin.AdminScene;
+import io.dure.broker.admin.ClusterReports;
 import io.dure.broker.replica.ElectLeadersHandler;
 import io.dure.broker.request.Access;
 import io.dure.broker.request.Allowance;
+import io.dure.broker.request.CompletionCounter;
 import io.dure.broker.request.Handler;
 import io.dure.broker.request.Reply;
 import io.dure.broker.request.RequestContext;
 import io.dure.metadata.ClusterImage;
 import io.dure.metadata.PartitionImage;
 import io.dure.metadata.TopicImage;
+import io.dure.rpc.AdminRequest.DescribeReplicas;
 import io.dure.sim.SimNode;
 import io.dure.wire.ClientSoftware;
 import io.dure.wire.ConnectionSignals;
@@ -23,12 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
-import org.apache.kafka.common.message.DescribeConfigsResponseData;
-import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData.TopicPartitions;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
@@ -40,11 +37,8 @@ import org.apache.kafka.common.protocol.ApiMessage;
  */
 final class RecoveryCommand {
   private static final byte UNCLEAN = 1;
-  private static final byte ANY_NODE = 0;
   private static final short ELECT_LEADERS_VERSION = 2;
-  private static final short DESCRIBE_CONFIGS_VERSION = 4;
   private static final int TIMEOUT_MS = 5_000;
-  private static final Pattern COPY = Pattern.compile("copy\\.(\\d+)\\..*");
 
   /**
    * What a replica holds, as the command shows it.
@@ -60,7 +54,7 @@ final class RecoveryCommand {
 
   private final SimNode broker;
   private final ElectLeadersHandler elections;
-  private final DescribeNodeHandler copies;
+  private final ClusterReports reports;
 
   /**
    * @param cluster as that broker knows it
@@ -70,9 +64,13 @@ final class RecoveryCommand {
     this.elections =
         new ElectLeadersHandler(
             cluster, (who, what) -> audit.accept(who + " " + what), Runnable::run);
-    this.copies =
-        new DescribeNodeHandler(
-            cluster, cluster.node().partitions(), List::of, List.of(), List::of);
+    this.reports =
+        new ClusterReports(
+            cluster,
+            cluster.node().partitions(),
+            () -> AdminScene.STATUS,
+            broker.loop(),
+            Runnable::run);
   }
 
   SimNode broker() {
@@ -90,38 +88,27 @@ final class RecoveryCommand {
   /** {@code ./dure broker recover}: what each live replica of a partition holds. */
   void show(TopicImage topic, PartitionImage partition, Consumer<Map<NodeId, Copy>> done) {
     ClusterImage image = broker.node().image();
-    List<DescribeConfigsResource> resources =
-        partition.members().stream()
-            .filter(image::isLive)
-            .map(node ->
-                new DescribeConfigsResource()
-                    .setResourceType(ANY_NODE)
-                    .setResourceName(
-                        "copy.%d.%s-%d"
-                            .formatted(node.value(), topic.name(), partition.id().index())))
-            .toList();
-    handle(
-        copies,
-        new DescribeConfigsRequestData().setResources(resources),
-        DESCRIBE_CONFIGS_VERSION,
-        response -> done.accept(copiesIn(response)));
-  }
-
-  private static Map<NodeId, Copy> copiesIn(DescribeConfigsResponseData response) {
+    var name = new DescribeReplicas.Partition(topic.name(), partition.id().index());
+    List<NodeId> live = partition.members().stream().filter(image::isLive).sorted().toList();
     Map<NodeId, Copy> found = new HashMap<>();
-    for (DescribeConfigsResult result : response.results()) {
-      Map<String, String> told = new HashMap<>();
-      result.configs().forEach(each -> told.put(each.name(), each.value()));
-      Matcher name = COPY.matcher(result.resourceName());
-      if (name.matches() && told.containsKey("end")) {
-        found.put(
-            new NodeId(Integer.parseInt(name.group(1))),
-            new Copy(
-                Integer.parseInt(told.getOrDefault("joined.epoch", "-1")),
-                Long.parseLong(told.getOrDefault("end", "0"))));
-      }
-    }
-    return found;
+    var pending = new CompletionCounter(() -> done.accept(found));
+    broker
+        .loop()
+        .execute(() -> {
+          for (NodeId node : live) {
+            pending.open();
+            reports.request(
+                new DescribeReplicas(node, List.of(name)),
+                context((short) 0),
+                response -> {
+                  response
+                      .map(it -> it.replicas().get(name))
+                      .ifPresent(it -> found.put(node, new Copy(it.joinedEpoch(), it.end())));
+                  pending.close();
+                });
+          }
+          pending.close();
+        });
   }
 
   /** {@code ./dure broker recover TOPIC-PARTITION --yes-lose-data}. */
@@ -145,21 +132,24 @@ final class RecoveryCommand {
         .orElse(response.errorCode());
   }
 
+  private RequestContext context(short version) {
+    return new RequestContext(
+        version,
+        "dure",
+        "operator",
+        1,
+        Request.ANONYMOUS,
+        Access.ALL,
+        Allowance.UNLIMITED,
+        ClientSoftware.UNKNOWN,
+        new Endpoint("node" + broker.id().value(), 9092),
+        ConnectionSignals.NONE,
+        broker.loop());
+  }
+
   private <Q extends ApiMessage, R extends ApiMessage> void handle(
       Handler<Q, R> handler, Q request, short version, Consumer<R> done) {
-    var context =
-        new RequestContext(
-            version,
-            "dure",
-            "operator",
-            1,
-            Request.ANONYMOUS,
-            Access.ALL,
-            Allowance.UNLIMITED,
-            ClientSoftware.UNKNOWN,
-            new Endpoint("node" + broker.id().value(), 9092),
-            ConnectionSignals.NONE,
-            broker.loop());
+    RequestContext context = context(version);
     broker
         .loop()
         .execute(() ->

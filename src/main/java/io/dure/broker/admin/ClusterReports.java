@@ -1,0 +1,172 @@
+package io.dure.broker.admin;
+
+import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.broker.forward.ControllerForwarder;
+import io.dure.broker.request.Cluster;
+import io.dure.broker.request.CompletionCounter;
+import io.dure.broker.request.RequestContext;
+import io.dure.metadata.TopicImage;
+import io.dure.rpc.AdminRequest.DescribeBalance;
+import io.dure.rpc.AdminRequest.DescribeNode;
+import io.dure.rpc.AdminRequest.DescribeReplicas;
+import io.dure.rpc.AdminRequest.ListUnflushedTopics;
+import io.dure.rpc.AdminRequest.NodeRequest;
+import io.dure.rpc.BalanceReport;
+import io.dure.rpc.NodeStatus;
+import io.dure.rpc.PeerRequest.Relay;
+import io.dure.rpc.ReplicaReport;
+import io.dure.rpc.RequestCodec;
+import io.dure.rpc.TypedRequest;
+import io.dure.runtime.partition.api.Partitions;
+import io.dure.runtime.peer.RequestHandlers;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Reports the state of this node, and requests that of other nodes and of the balancer. */
+public final class ClusterReports {
+  private static final long TIMEOUT_MS = 1_000;
+
+  private final Cluster cluster;
+  private final Partitions partitions;
+  private final Supplier<NodeStatus> status;
+  private final Executor home;
+  private final Executor blocking;
+  private final RequestHandlers local = new RequestHandlers();
+
+  /**
+   * @param status of this node; may block
+   * @param home an event loop
+   */
+  public ClusterReports(
+      Cluster cluster,
+      Partitions partitions,
+      Supplier<NodeStatus> status,
+      Executor home,
+      Executor blocking) {
+    this.cluster = cluster;
+    this.partitions = partitions;
+    this.status = status;
+    this.home = home;
+    this.blocking = blocking;
+    registerWith(local);
+  }
+
+  /** Registers the handlers for the requests of other nodes and of the console. */
+  public void registerWith(RequestHandlers handlers) {
+    handlers.register(
+        DescribeNode.class,
+        (_, respond) -> blocking.execute(() -> respond.accept(Optional.of(status.get()))));
+    handlers.register(
+        ListUnflushedTopics.class, (_, respond) -> respond.accept(Optional.of(unflushedTopics())));
+    handlers.register(
+        DescribeReplicas.class,
+        (request, respond) -> home.execute(() -> describe(request, respond)));
+    handlers.register(DescribeBalance.class, (_, respond) -> balance(home, respond));
+    handlers.register(Relay.class, (relay, respond) -> relay(relay.request(), respond));
+  }
+
+  /**
+   * Sends a request to its node. If that node does not respond, the controller relays a client's
+   * request, because the link from this node may be broken. {@code done} runs on the context's
+   * loop.
+   */
+  public <R> void request(
+      NodeRequest<R> request, RequestContext context, Consumer<Optional<R>> done) {
+    NodeId node = request.node();
+    if (node.equals(cluster.self())) {
+      local.handle(request, response -> context.loop().run(() -> done.accept(response)));
+      return;
+    }
+    Optional<NodeId> relay =
+        cluster
+            .controller()
+            .filter(it -> !context.isOfNode() && !it.equals(cluster.self()) && !it.equals(node));
+    send(
+        node,
+        request,
+        context.loop(),
+        response -> {
+          if (response.isPresent() || relay.isEmpty()) {
+            done.accept(response);
+            return;
+          }
+          send(
+              relay.get(),
+              new Relay(request),
+              context.loop(),
+              relayed ->
+                  done.accept(
+                      relayed
+                          .flatMap(Relay.Response::response)
+                          .map(bytes -> RequestCodec.decodeResponse(request, bytes))));
+        });
+  }
+
+  private <R> void relay(NodeRequest<R> request, Consumer<Optional<Relay.Response>> respond) {
+    send(
+        request.node(),
+        request,
+        home,
+        response ->
+            respond.accept(
+                Optional.of(
+                    new Relay.Response(
+                        response.map(it -> RequestCodec.encodeResponse(request, it))))));
+  }
+
+  private <R> void send(
+      NodeId to, TypedRequest<R> request, Executor caller, Consumer<Optional<R>> done) {
+    cluster.requests().request(to, request, cluster.nowMs() + TIMEOUT_MS, caller, done);
+  }
+
+  /** The report is empty if no controller responds in time. */
+  void balance(Executor caller, Consumer<Optional<BalanceReport>> done) {
+    long deadlineMs = cluster.nowMs() + ControllerForwarder.MIN_WAIT_MS;
+    cluster.requests().requestController(new DescribeBalance(), deadlineMs, caller, done);
+  }
+
+  private ListUnflushedTopics.Response unflushedTopics() {
+    return new ListUnflushedTopics.Response(
+        cluster.image().topics().stream()
+            .filter(cluster::acknowledgesUnflushed)
+            .map(TopicImage::name)
+            .toList());
+  }
+
+  private void describe(
+      DescribeReplicas request, Consumer<Optional<DescribeReplicas.Response>> respond) {
+    Map<DescribeReplicas.Partition, ReplicaReport> replicas = new LinkedHashMap<>();
+    var pending =
+        new CompletionCounter(
+            () -> respond.accept(Optional.of(new DescribeReplicas.Response(replicas))));
+    for (DescribeReplicas.Partition each : request.partitions()) {
+      Optional<TopicImage> topic = cluster.image().topic(each.topic());
+      if (topic.isPresent() && each.index() >= 0) {
+        pending.open();
+        partitions.holding(
+            new PartitionId(topic.get().id(), each.index()),
+            home,
+            holding -> {
+              holding.ifPresent(held -> replicas.put(each, report(held)));
+              pending.close();
+            });
+      }
+    }
+    pending.close();
+  }
+
+  private static ReplicaReport report(Partitions.Holding held) {
+    return new ReplicaReport(
+        held.joinedEpoch(),
+        held.lastEpoch(),
+        held.start(),
+        held.end(),
+        held.sizeBytes(),
+        held.flaw());
+  }
+}

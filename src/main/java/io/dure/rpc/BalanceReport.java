@@ -1,0 +1,48 @@
+package io.dure.rpc;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * The state of the balancer. The maps are sorted by broker id.
+ *
+ * @param brokers the state of each broker, such as {@code open} or {@code drained}
+ * @param loads empty until the leaders have reported to the active controller
+ * @param plan the moves that have not started, in order
+ * @param moving the moves in progress
+ */
+public record BalanceReport(
+    boolean enabled,
+    Map<Integer, String> brokers,
+    Map<Integer, Load> loads,
+    List<Move> plan,
+    List<Move> moving) {
+  /**
+   * @param bytes the size of a broker's replicas
+   * @param bytesPerSecond the rate at which producers write to the partitions that it leads
+   */
+  public record Load(long bytes, long bytesPerSecond) {}
+
+  /** The current and the planned replicas of a partition, in order of preference. */
+  public record Move(
+      String topic, int partition, List<Integer> from, List<Integer> to, List<Reason> reasons) {
+    public String name() {
+      return topic + "-" + partition;
+    }
+
+    /** Formats replicas as in {@code 1,2,3}. */
+    public static String text(List<Integer> replicas) {
+      return replicas.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+  }
+
+  /**
+   * @param code a string, because a later release may add codes
+   * @param values for the placeholders in the code's text
+   */
+  public record Reason(String code, List<String> values) {
+    /** The reason for a reassignment that an operator requested. */
+    public static final Reason MANUAL = new Reason("MANUAL", List.of());
+  }
+}
