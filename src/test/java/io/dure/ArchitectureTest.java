@@ -57,6 +57,9 @@ class ArchitectureTest {
    */
   private static final Map<String, List<String>> LAYERS =
       Map.of(
+          "cli",
+          List.of(
+              "terminal", "client", "local", "cluster", "records", "security", "config", "demo"),
           "runtime.partition",
           List.of("api", "replica", "append", "read", "repair"),
           "console",

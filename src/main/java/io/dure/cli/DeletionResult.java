@@ -46,7 +46,7 @@ final class DeletionResult {
                     (cause instanceof AuthorizationException
                             ? "not deleted: %s; "
                             : "not known to be deleted: %s; ")
-                        + DureCommand.reason(cause, () -> access.apply(name)).replace("%", "%%"));
+                        + FailureText.of(cause, () -> access.apply(name)).replace("%", "%%"));
         refused.computeIfAbsent(words, _ -> new ArrayList<>()).add(name);
       }
     }

@@ -311,7 +311,7 @@ final class ProduceCommand implements Callable<Integer>, RequiredAccess.Known {
       return "the broker did not create topic " + topic + "; add --create to create it";
     }
     // A producer that may write to no topic at all gets no producer id.
-    return DureCommand.reason(
+    return FailureText.of(
         isCausedBy(failure, ClusterAuthorizationException.class)
             ? new TopicAuthorizationException(Set.of(topic))
             : failure,

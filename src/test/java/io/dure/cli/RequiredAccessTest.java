@@ -35,7 +35,7 @@ class RequiredAccessTest {
             .parseArgs(words.toArray(String[]::new))
             .asCommandLineList()
             .getLast();
-    return DureCommand.reason(
+    return FailureText.of(
         new TopicAuthorizationException("denied"), () -> RequiredAccess.of(command));
   }
 
