@@ -1,5 +1,6 @@
 package io.dure.cli;
 
+import io.dure.cli.terminal.TerminalOutput;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;

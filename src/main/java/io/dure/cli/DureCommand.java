@@ -1,7 +1,27 @@
 package io.dure.cli;
 
 import io.dure.base.PrintableText;
+import io.dure.cli.client.FailureText;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.cluster.BrokerCommand;
+import io.dure.cli.cluster.DoctorCommand;
+import io.dure.cli.cluster.StatusCommand;
+import io.dure.cli.config.ConfigCommand;
+import io.dure.cli.config.QuotaCommand;
 import io.dure.cli.demo.DemoCommand;
+import io.dure.cli.local.RecoverMetadataCommand;
+import io.dure.cli.local.StartCommand;
+import io.dure.cli.local.UpCommand;
+import io.dure.cli.records.ConsumeCommand;
+import io.dure.cli.records.GroupCommand;
+import io.dure.cli.records.ProduceCommand;
+import io.dure.cli.records.TopicCommand;
+import io.dure.cli.security.AclCommand;
+import io.dure.cli.security.CaCommand;
+import io.dure.cli.security.TokenCommand;
+import io.dure.cli.security.UserCommand;
+import io.dure.cli.terminal.StandardStreams;
+import io.dure.cli.terminal.TerminalOutput;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
@@ -16,7 +36,7 @@ import picocli.CommandLine.Command;
     mixinStandardHelpOptions = true,
     version = "dure 0.1.0",
     description = "A cluster of brokers that speaks the Kafka protocol and keeps its promises.")
-final class DureCommand {
+public final class DureCommand {
   /** The commands in the order of the help. */
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();
 
@@ -95,7 +115,7 @@ final class DureCommand {
    * than anything else in a short command. So if the first argument names a command, the parser has
    * only that one. {@code help} and {@code completion} need all commands.
    */
-  static CommandLine line(String... args) {
+  public static CommandLine line(String... args) {
     var line = new CommandLine(new DureCommand());
     Class<?> named = args.length == 0 ? null : COMMANDS.get(args[0]);
     if (named == null

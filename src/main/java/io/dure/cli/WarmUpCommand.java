@@ -2,6 +2,7 @@ package io.dure.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.dure.cli.client.ClusterOptions;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

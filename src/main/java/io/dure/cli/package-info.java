@@ -3,8 +3,8 @@
  * client API.
  *
  * <p>{@link io.dure.cli.DureCommand} lists the commands. The options of a command are the annotated
- * fields of its class; {@link io.dure.cli.ClusterOptions} has those that all commands for a cluster
- * take. The options of {@code ./dure start} are in {@code io.dure.server.config.Arguments}.
+ * fields of its class; {@link io.dure.cli.client.ClusterOptions} has those that all commands for a
+ * cluster take. The options of {@code ./dure start} are in {@code io.dure.server.config.Arguments}.
  */
 @NullMarked
 package io.dure.cli;

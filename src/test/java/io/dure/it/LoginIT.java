@@ -3,7 +3,7 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.dure.cli.DureAdmin;
+import io.dure.cli.client.DureAdmin;
 import io.dure.net.login.TokenIssuer;
 import io.dure.net.tls.CertificateAuthority;
 import io.dure.rpc.AdminRequest.DescribeBalance;

@@ -1,9 +1,9 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.BrokerProcess;
-import io.dure.cli.BrokerProcesses;
-import io.dure.cli.ClusterView;
-import io.dure.cli.CommandException;
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.local.BrokerProcess;
+import io.dure.cli.local.BrokerProcesses;
+import io.dure.cli.terminal.CommandException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,10 +1,10 @@
 package io.dure.cli.demo;
 
 import io.dure.base.Json;
-import io.dure.cli.ClusterOptions;
-import io.dure.cli.CommandException;
-import io.dure.cli.TerminalOutput;
-import io.dure.cli.TerminalOutput.Ink;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Ink;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;

@@ -1,6 +1,6 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 

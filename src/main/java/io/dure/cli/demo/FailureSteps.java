@@ -1,6 +1,6 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.ClusterView;
+import io.dure.cli.client.ClusterView;
 import io.dure.cli.demo.MachineSpeed.Limit;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -389,7 +389,7 @@ final class FailureSteps {
             }
             return true;
           });
-    } catch (io.dure.cli.CommandException different) {
+    } catch (io.dure.cli.terminal.CommandException different) {
       equal = false;
     }
     demoContext

@@ -1,9 +1,9 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.ClusterView;
-import io.dure.cli.TerminalOutput;
-import io.dure.cli.TerminalOutput.Cell;
-import io.dure.cli.TerminalOutput.Ink;
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Ink;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.TerminalOutput;
-import io.dure.cli.TerminalOutput.Cell;
-import io.dure.cli.TerminalOutput.Ink;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Ink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.BalanceView;
-import io.dure.cli.ClusterView;
-import io.dure.cli.CommandException;
-import io.dure.cli.DureAdmin;
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.DureAdmin;
+import io.dure.cli.cluster.BalanceView;
+import io.dure.cli.terminal.CommandException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

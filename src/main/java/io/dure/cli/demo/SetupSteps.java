@@ -1,6 +1,6 @@
 package io.dure.cli.demo;
 
-import io.dure.cli.ClusterView;
+import io.dure.cli.client.ClusterView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

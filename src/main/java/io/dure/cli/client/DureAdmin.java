@@ -1,0 +1,144 @@
+package io.dure.cli.client;
+
+import io.dure.codec.Schema;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.EarlierAdminApi;
+import io.dure.rpc.RequestCodec;
+import io.dure.wire.AdminFrame;
+import io.dure.wire.KafkaExchange;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.security.sasl.SaslException;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * The client of Dure's admin API. Each call uses a new connection to any broker, and fails with the
+ * exceptions of Kafka's Admin client. Thread-safe.
+ */
+public final class DureAdmin {
+  private static final int GREETING_MS = 3_000;
+  private static final int RETRY_BACKOFF_MS = 200;
+
+  private final Map<String, Object> client;
+  private final ClientSockets sockets;
+  private final int timeoutMs;
+
+  /** The brokers that have closed the connection in response to the admin API. */
+  private final Set<String> withoutAdminApi = ConcurrentHashMap.newKeySet();
+
+  /** In the order in which they are tried, beginning with the one that responded last. */
+  private volatile List<String> addresses;
+
+  /**
+   * @param client the settings of a Kafka client for the same cluster
+   */
+  DureAdmin(
+      List<String> addresses, Map<String, Object> client, ClientSockets sockets, int timeoutMs) {
+    this.addresses = addresses;
+    this.client = client;
+    this.sockets = sockets;
+    this.timeoutMs = timeoutMs;
+  }
+
+  /**
+   * @param client the settings of a Kafka client, with {@code bootstrap.servers}
+   */
+  public static DureAdmin of(Map<String, String> client, int timeoutMs) {
+    String bootstrap = client.getOrDefault(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, "");
+    return new DureAdmin(
+        List.of(bootstrap.split(",")), Map.copyOf(client), ClientSockets.of(client), timeoutMs);
+  }
+
+  public <R> R call(AdminRequest<R> request) throws ExecutionException, InterruptedException {
+    return call(request, timeoutMs);
+  }
+
+  /** Tries the brokers in turn until one responds or {@code waitMs} have passed. */
+  public <R> R call(AdminRequest<R> request, int waitMs)
+      throws ExecutionException, InterruptedException {
+    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+    while (true) {
+      for (String address : addresses) {
+        try {
+          return send(address, request, waitMs);
+        } catch (SaslException e) {
+          throw loginFailure(e);
+        } catch (IOException e) {
+          if (System.nanoTime() - deadlineNs >= 0) {
+            throw new TimeoutException(
+                "No response from %s: %s".formatted(address, e.getMessage()));
+          }
+        }
+      }
+      Thread.sleep(RETRY_BACKOFF_MS);
+    }
+  }
+
+  private <R> R send(String address, AdminRequest<R> request, int waitMs) throws IOException {
+    InetSocketAddress target = ClientPath.resolve(address);
+    String clientId = String.valueOf(client.getOrDefault(CommonClientConfigs.CLIENT_ID_CONFIG, ""));
+    try (Socket plain = ClientSockets.connectPlain(target, GREETING_MS);
+        Socket socket = sockets.secure(plain, target)) {
+      sockets.logIn(socket);
+      var exchange = new KafkaExchange(socket, clientId);
+      // Metadata skips a frozen broker early, and names the brokers to use if this one stops.
+      Stream<String> brokers = exchange.metadata().brokers().stream().map(RawMetadata::address);
+      addresses =
+          Stream.of(Stream.of(address), addresses.stream(), brokers)
+              .flatMap(it -> it)
+              .distinct()
+              .toList();
+      socket.setSoTimeout(Math.max(1, waitMs));
+      if (withoutAdminApi.contains(address)) {
+        EarlierAdminApi.Translation<R> old = earlier(address).translate(request, clientId);
+        return old.response().apply(exchange.send(old.request()));
+      }
+      try {
+        ByteBuffer frame =
+            exchange.send(AdminFrame.request(clientId, RequestCodec.encode(request)));
+        ByteBuffer body = Schema.of(AdminFrame.Response.class).decode(frame).orThrow();
+        return RequestCodec.decodeResponse(request, body);
+      } catch (EOFException e) {
+        withoutAdminApi.add(address);
+      }
+    }
+    try {
+      return send(address, request, waitMs);
+    } catch (IOException e) {
+      withoutAdminApi.remove(address); // the connection was closed because the broker stopped
+      throw e;
+    }
+  }
+
+  private static EarlierAdminApi earlier(String address) {
+    return ServiceLoader.load(EarlierAdminApi.class, DureAdmin.class.getClassLoader())
+        .findFirst()
+        .orElseThrow(() ->
+            new UnsupportedVersionException(
+                "The broker at %s does not support Dure's admin API.".formatted(address)));
+  }
+
+  /** Kafka's client distinguishes the causes of a failed login, for {@link SecurityAdvice}. */
+  private RuntimeException loginFailure(SaslException failure)
+      throws ExecutionException, InterruptedException {
+    try (Admin admin = Admin.create(client)) {
+      admin.describeCluster().nodes().get();
+    }
+    return new SaslAuthenticationException(failure.getMessage(), failure);
+  }
+}

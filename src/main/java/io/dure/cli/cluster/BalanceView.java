@@ -1,0 +1,88 @@
+package io.dure.cli.cluster;
+
+import static io.dure.base.Json.object;
+
+import io.dure.cli.client.DureAdmin;
+import io.dure.cli.terminal.CommandException;
+import io.dure.doctor.MoveTexts;
+import io.dure.rpc.AdminRequest;
+import io.dure.rpc.BalanceReport;
+import io.dure.rpc.BalanceReport.Move;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidRequestException;
+
+/** Reads, formats and configures the cluster's balancer. */
+public final class BalanceView {
+  /** The setting that lists the brokers that must not lead and get no new replicas. */
+  public static final String DRAINED = "brokers.drained";
+
+  /** The setting that lists the brokers from which all replicas are moved away. */
+  public static final String DECOMMISSIONED = "brokers.decommissioned";
+
+  public static final String BALANCE = "balance.enable";
+
+  /** The resource of the settings for the whole cluster. */
+  private static final ConfigResource CLUSTER = new ConfigResource(ConfigResource.Type.BROKER, "");
+
+  private BalanceView() {}
+
+  public static BalanceReport read(DureAdmin admin)
+      throws ExecutionException, InterruptedException {
+    try {
+      return admin.call(new AdminRequest.DescribeBalance());
+    } catch (InvalidRequestException e) {
+      throw new CommandException("these brokers have no balancer: they are not Dure's");
+    }
+  }
+
+  static List<String> reasons(Move move) {
+    return move.reasons().stream().map(it -> MoveTexts.ENGLISH.of(it.code(), it.values())).toList();
+  }
+
+  /** Adds a broker to a setting that lists brokers, or removes it. */
+  public static void list(Admin admin, String key, int broker, boolean add)
+      throws ExecutionException, InterruptedException {
+    alter(
+        admin,
+        new AlterConfigOp(
+            new ConfigEntry(key, String.valueOf(broker)),
+            add ? AlterConfigOp.OpType.APPEND : AlterConfigOp.OpType.SUBTRACT));
+  }
+
+  static void enable(Admin admin, boolean on) throws ExecutionException, InterruptedException {
+    alter(
+        admin,
+        new AlterConfigOp(new ConfigEntry(BALANCE, String.valueOf(on)), AlterConfigOp.OpType.SET));
+  }
+
+  private static void alter(Admin admin, AlterConfigOp op)
+      throws ExecutionException, InterruptedException {
+    admin.incrementalAlterConfigs(Map.of(CLUSTER, List.of(op))).all().get();
+  }
+
+  static Map<String, Object> asMap(BalanceReport report) {
+    var states = new TreeMap<String, Object>();
+    report.brokers().forEach((id, state) -> states.put(String.valueOf(id), state));
+    return object(
+        "balance",
+        report.enabled() ? "on" : "paused",
+        "brokers",
+        states,
+        "moving",
+        report.moving().stream().map(BalanceView::asMap).toList(),
+        "plan",
+        report.plan().stream().map(BalanceView::asMap).toList());
+  }
+
+  private static Map<String, Object> asMap(Move move) {
+    return object(
+        "partition", move.name(), "from", move.from(), "to", move.to(), "reasons", reasons(move));
+  }
+}

@@ -1,0 +1,222 @@
+package io.dure.cli.cluster;
+
+import io.dure.base.MemoryUse;
+import io.dure.cli.client.ClientPath;
+import io.dure.cli.client.ClusterView;
+import io.dure.cli.client.Parallel;
+import io.dure.cli.client.RawMetadata;
+import io.dure.doctor.Observations;
+import io.dure.doctor.Observations.Reach;
+import io.dure.rpc.NodeStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.DescribeClusterResult;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+
+/**
+ * Observes a cluster with the Admin client, for the {@link io.dure.doctor.Checkup}. What is not
+ * answered in time is left unknown, except for the lists of brokers and topics, which are required.
+ */
+final class ClusterHealth {
+  private static final long VOTER_SILENCE_MS = 5_000;
+
+  /** A controller answers quickly or not at all. */
+  private static final long CONTROLLER_MS = 2_000;
+
+  private static final Comparator<MemoryUse> BY_LABEL =
+      Comparator.comparing(use -> use.share().label());
+
+  private final Admin admin;
+  private final NodeReports reports;
+  private final ClientPath path;
+  private final long timeoutMs;
+  private final boolean fromOutside;
+  private final Map<Integer, Long> reserves = new HashMap<>();
+
+  ClusterHealth(
+      Admin admin, NodeReports reports, ClientPath path, long timeoutMs, boolean fromOutside) {
+    this.reports = reports;
+    this.path = path;
+    this.admin = admin;
+    this.fromOutside = fromOutside;
+    this.timeoutMs = timeoutMs;
+  }
+
+  Observations observe() throws ExecutionException, InterruptedException, TimeoutException {
+    DescribeClusterResult cluster =
+        admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true));
+    Collection<Node> nodes = cluster.nodes().get(timeoutMs, TimeUnit.MILLISECONDS);
+    Map<Integer, Reach> reaches = new HashMap<>();
+    Map<Integer, Long> certificateLeftMs = new HashMap<>();
+    List<Integer> answering = new ArrayList<>();
+    List<Node> live = nodes.stream().filter(node -> !node.isFenced()).toList();
+    List<ClientPath.End> ends = Parallel.map(live, node -> path.walk(RawMetadata.address(node)));
+    for (int i = 0; i < live.size(); i++) {
+      int id = live.get(i).id();
+      reaches.put(id, ClientPath.reach(ends.get(i)));
+      if (ends.get(i) instanceof ClientPath.End.Kafka(Optional<Long> certificateEndsMs)) {
+        certificateEndsMs.ifPresent(
+            endsMs -> certificateLeftMs.put(id, endsMs - System.currentTimeMillis()));
+        answering.add(id);
+      }
+    }
+    // The broker that was asked may be the only one that knows no controller.
+    boolean controlled =
+        ClusterView.controller(cluster).isPresent() || answering.size() * 2 > live.size();
+    identities(answering, reaches);
+    BrokerDisks disks = BrokerDisks.read(admin, answering, reserves, timeoutMs);
+    // Brokers that are unreachable from here are asked through the controller.
+    List<Integer> asked = controlled ? live.stream().map(Node::id).toList() : answering;
+    Map<Integer, NodeStatus> statuses = reports.statuses(asked);
+    List<Observations.Broker> brokers = new ArrayList<>();
+    for (Node node : nodes) {
+      Optional<NodeStatus> status = Optional.ofNullable(statuses.get(node.id()));
+      brokers.add(
+          new Observations.Broker(
+              node.id(),
+              RawMetadata.address(node),
+              !node.isFenced(),
+              reaches.getOrDefault(node.id(), new Reach.NotTried()),
+              Optional.ofNullable(disks.volumes().get(node.id())),
+              Optional.empty(),
+              Optional.empty(),
+              disks.failed().getOrDefault(node.id(), List.of()),
+              status.map(NodeStatus::unheard),
+              Optional.ofNullable(certificateLeftMs.get(node.id())),
+              status.filter(NodeStatus::isOpenToAll).isPresent()));
+    }
+    Observations.Quorum quorum =
+        controlled ? quorum() : new Observations.Quorum(Optional.empty(), List.of(), Map.of());
+    return new Observations(
+        brokers,
+        partitions(reports.unflushedTopics(answering)),
+        Optional.of(quorum),
+        NodeReports.each(statuses, NodeStatus::waits),
+        NodeReports.each(statuses, it -> it.memory().stream().sorted(BY_LABEL).toList()),
+        fromOutside);
+  }
+
+  /**
+   * Asks the broker at each address for the settings of the broker that should be there. A broker
+   * only answers for itself, so a refusal shows that another one has the address. Fails if the user
+   * may not ask.
+   */
+  private void identities(List<Integer> answering, Map<Integer, Reach> reaches)
+      throws ExecutionException, InterruptedException {
+    Map<Integer, KafkaFuture<Config>> asked = new LinkedHashMap<>();
+    for (int id : answering) {
+      var broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id));
+      asked.put(id, admin.describeConfigs(List.of(broker)).values().get(broker));
+    }
+    for (Map.Entry<Integer, KafkaFuture<Config>> each : asked.entrySet()) {
+      try {
+        Config config = each.getValue().get(timeoutMs, TimeUnit.MILLISECONDS);
+        BrokerDisks.reserve(config).ifPresent(bytes -> reserves.put(each.getKey(), bytes));
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof AuthorizationException) {
+          throw e;
+        }
+        String why = String.valueOf(e.getCause() == null ? e : e.getCause().getMessage());
+        reaches.put(
+            each.getKey(),
+            why.contains("broker id")
+                ? new Reach.Somebody(why)
+                : new Reach.Silent("it answers no question: " + why));
+      } catch (TimeoutException e) {
+        reaches.put(
+            each.getKey(), new Reach.Silent("no answer about itself within " + timeoutMs + " ms"));
+      }
+    }
+  }
+
+  /** The voters that have caught up lately, compared with the leader's own timestamp. */
+  private static Set<Integer> responsive(QuorumInfo info) {
+    long newestMs =
+        info.voters().stream()
+            .mapToLong(voter -> voter.lastCaughtUpTimestamp().orElse(0))
+            .max()
+            .orElse(0);
+    return info.voters().stream()
+        .filter(voter -> newestMs - voter.lastCaughtUpTimestamp().orElse(0) < VOTER_SILENCE_MS)
+        .map(QuorumInfo.ReplicaState::replicaId)
+        .collect(Collectors.toSet());
+  }
+
+  private Observations.Quorum quorum() throws InterruptedException {
+    try {
+      QuorumInfo info =
+          admin.describeMetadataQuorum().quorumInfo().get(CONTROLLER_MS, TimeUnit.MILLISECONDS);
+      long end =
+          info.voters().stream().mapToLong(QuorumInfo.ReplicaState::logEndOffset).max().orElse(0);
+      Map<Integer, Long> behind = new HashMap<>();
+      List<Integer> voters = new ArrayList<>();
+      for (QuorumInfo.ReplicaState voter : info.voters()) {
+        voters.add(voter.replicaId());
+        if (voter.logEndOffset() >= 0) {
+          behind.put(voter.replicaId(), end - voter.logEndOffset());
+        }
+      }
+      Optional<Integer> leader =
+          info.leaderId() < 0 ? Optional.empty() : Optional.of(info.leaderId());
+      return new Observations.Quorum(leader, voters, behind, responsive(info));
+    } catch (ExecutionException | TimeoutException e) {
+      return new Observations.Quorum(Optional.empty(), List.of(), Map.of());
+    }
+  }
+
+  private List<Observations.Partition> partitions(Set<String> unflushed)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    Set<String> topics =
+        admin
+            .listTopics(new ListTopicsOptions().listInternal(true))
+            .names()
+            .get(timeoutMs, TimeUnit.MILLISECONDS);
+    Set<TopicPartition> moving = ClusterView.moving(admin).keySet();
+    List<Observations.Partition> partitions = new ArrayList<>();
+    for (TopicDescription topic :
+        admin
+            .describeTopics(topics)
+            .allTopicNames()
+            .get(timeoutMs, TimeUnit.MILLISECONDS)
+            .values()) {
+      for (TopicPartitionInfo each : topic.partitions()) {
+        partitions.add(
+            new Observations.Partition(
+                topic.name(),
+                each.partition(),
+                each.leader() == null || each.leader().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(each.leader().id()),
+                each.replicas().stream().map(Node::id).toList(),
+                each.isr().stream().map(Node::id).toList(),
+                each.replicas().size() / 2 + 1,
+                moving.contains(new TopicPartition(topic.name(), each.partition())),
+                Optional.empty(),
+                unflushed.contains(topic.name())));
+      }
+    }
+    return partitions;
+  }
+}

@@ -1,0 +1,219 @@
+package io.dure.cli.config;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Ink;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code dure quota}: shows and changes how much clients may use. */
+@Command(
+    name = "quota",
+    mixinStandardHelpOptions = true,
+    description = "List, set and remove limits for users, client ids and addresses.",
+    subcommands = {QuotaCommand.ListAll.class, QuotaCommand.Set.class, QuotaCommand.Remove.class},
+    synopsisSubcommandLabel = "(list | set | remove)")
+public final class QuotaCommand {
+  private QuotaCommand() {}
+
+  private static Map<ClientQuotaEntity, Map<String, Double>> read(Admin admin)
+      throws ExecutionException, InterruptedException {
+    Map<ClientQuotaEntity, Map<String, Double>> sorted =
+        new TreeMap<>(Comparator.comparing(QuotaTarget::words));
+    sorted.putAll(admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get());
+    return sorted;
+  }
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "List who is limited, and to how much on each broker.")
+  static final class ListAll implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+
+    @Override
+    public Integer call() throws Exception {
+      TerminalOutput output = TerminalOutput.standard();
+      try (Admin admin = cluster.admin()) {
+        Map<ClientQuotaEntity, Map<String, Double>> quotas = read(admin);
+        if (cluster.json()) {
+          List<Object> all = new ArrayList<>();
+          quotas.forEach(
+              (entity, values) -> all.add(object("for", named(entity), "limits", values)));
+          output.line(Json.write(all));
+        } else if (quotas.isEmpty()) {
+          output.line("no quotas yet; " + DURE + " quota set --user USER --produce 10MB sets one");
+        } else {
+          List<List<Cell>> rows = new ArrayList<>();
+          quotas.forEach((entity, values) -> {
+            String words = QuotaTarget.words(entity);
+            for (Map.Entry<String, Double> each : new TreeMap<>(values).entrySet()) {
+              rows.add(
+                  List.of(
+                      new Cell(words, Ink.NAME),
+                      Cell.of(QuotaKind.words(each.getKey(), each.getValue()))));
+            }
+          });
+          output.table(List.of("WHO", "MAY, ON EACH BROKER"), rows);
+        }
+        return 0;
+      }
+    }
+  }
+
+  /** The names by their kind; null stands for those without a quota of their own. */
+  private static Map<String, Object> named(ClientQuotaEntity entity) {
+    Map<String, Object> names = new TreeMap<>();
+    entity.entries().forEach((type, name) -> names.put(type, Optional.ofNullable(name)));
+    return names;
+  }
+
+  @Command(
+      name = "set",
+      mixinStandardHelpOptions = true,
+      description = "Limit what a user, a client id or an address may use of each broker.",
+      footer = {
+        "",
+        "For example:",
+        "  ${sys:dure.command:-./dure} quota set --user billing --produce 10MB --consume 50MB",
+        "  ${sys:dure.command:-./dure} quota set --client-id '*' --produce 1MB",
+        "  ${sys:dure.command:-./dure} quota set --ip 10.0.0.7 --connections 20"
+      })
+  static final class Set implements Callable<Integer> {
+    private static final String A_SECOND = "Bytes a second, such as 500KB or 10MB.";
+
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+    @Mixin QuotaTarget target = new QuotaTarget();
+
+    @Option(names = "--produce", paramLabel = "SIZE", description = A_SECOND)
+    Optional<String> produce = Optional.empty();
+
+    @Option(names = "--consume", paramLabel = "SIZE", description = A_SECOND)
+    Optional<String> consume = Optional.empty();
+
+    @Option(
+        names = "--partitions",
+        paramLabel = "N",
+        description = "Partitions a second that are created or deleted.")
+    Optional<String> partitions = Optional.empty();
+
+    @Option(
+        names = "--request-time",
+        paramLabel = "PERCENT",
+        description = "Time of an event loop for requests.")
+    Optional<String> requestTime = Optional.empty();
+
+    @Option(
+        names = "--connections",
+        paramLabel = "N",
+        description = "New connections a second, of an address.")
+    Optional<String> connections = Optional.empty();
+
+    @Override
+    public Integer call() throws Exception {
+      ClientQuotaEntity entity = target.entity();
+      Map<QuotaKind, Double> limits = limits();
+      if (limits.isEmpty()) {
+        throw new CommandException("say how much, such as --produce 10MB or --consume 10MB");
+      }
+      if (target.ip.isPresent() != limits.containsKey(QuotaKind.CONNECTIONS)
+          || (target.ip.isPresent() && limits.size() > 1)) {
+        throw new CommandException(
+            "--connections is the limit of an address (--ip), and the only one that an address"
+                + " has");
+      }
+      List<ClientQuotaAlteration.Op> changes = new ArrayList<>();
+      Map<String, Object> values = new TreeMap<>();
+      List<String> lines = new ArrayList<>();
+      limits.forEach((kind, value) -> {
+        changes.add(new ClientQuotaAlteration.Op(kind.key(), value));
+        values.put(kind.key(), value);
+        lines.add(
+            "%s may %s on each broker".formatted(QuotaTarget.words(entity), kind.words(value)));
+      });
+      try (Admin admin = cluster.majorityAdmin()) {
+        alter(admin, entity, changes);
+      }
+      cluster.say(
+          object("for", named(entity), "set", values), String.join(System.lineSeparator(), lines));
+      return 0;
+    }
+
+    private Map<QuotaKind, Double> limits() {
+      Map<QuotaKind, Double> limits = new EnumMap<>(QuotaKind.class);
+      Map.of(
+              QuotaKind.PRODUCE, produce,
+              QuotaKind.CONSUME, consume,
+              QuotaKind.PARTITIONS, partitions,
+              QuotaKind.REQUEST_TIME, requestTime,
+              QuotaKind.CONNECTIONS, connections)
+          .forEach((kind, text) -> text.ifPresent(given -> limits.put(kind, kind.read(given))));
+      return limits;
+    }
+  }
+
+  @Command(
+      name = "remove",
+      mixinStandardHelpOptions = true,
+      description = "Remove all limits that were set for exactly this user, client id or address.")
+  static final class Remove implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+    @Mixin QuotaTarget target = new QuotaTarget();
+
+    @Override
+    public Integer call() throws Exception {
+      ClientQuotaEntity entity = target.entity();
+      try (Admin admin = cluster.majorityAdmin()) {
+        Map<String, Double> values = read(admin).getOrDefault(entity, Map.of());
+        if (values.isEmpty()) {
+          throw new CommandException(
+              ("no quota is set for %s; " + DURE + " quota list shows which there are")
+                  .formatted(QuotaTarget.words(entity)));
+        }
+        alter(
+            admin,
+            entity,
+            values.keySet().stream().map(key -> new ClientQuotaAlteration.Op(key, null)).toList());
+        cluster.say(
+            object("for", named(entity), "removed", values),
+            "removed what was set for " + QuotaTarget.words(entity));
+      }
+      return 0;
+    }
+  }
+
+  private static void alter(
+      Admin admin, ClientQuotaEntity entity, List<ClientQuotaAlteration.Op> changes)
+      throws ExecutionException, InterruptedException {
+    try {
+      admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes))).all().get();
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof InvalidRequestException) {
+        throw new CommandException(
+            failure.getCause().getMessage() + System.lineSeparator() + "Nothing was changed.");
+      }
+      throw failure;
+    }
+  }
+}

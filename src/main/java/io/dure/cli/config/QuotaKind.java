@@ -1,0 +1,71 @@
+package io.dure.cli.config;
+
+import io.dure.cli.terminal.Bytes;
+import io.dure.cli.terminal.CommandException;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What a quota limits: Kafka's key, and how people write its values. */
+enum QuotaKind {
+  PRODUCE("producer_byte_rate", "produce %s a second"),
+  CONSUME("consumer_byte_rate", "consume %s a second"),
+  PARTITIONS("controller_mutation_rate", "create or delete %s partitions a second"),
+  REQUEST_TIME("request_percentage", "use %s%% of an event loop"),
+  CONNECTIONS("connection_creation_rate", "open %s connections a second");
+
+  private static final Pattern SIZE =
+      Pattern.compile("([0-9]+(?:\\.[0-9]+)?) ?([KMG]?)B?", Pattern.CASE_INSENSITIVE);
+
+  private final String key;
+  private final String sentence;
+
+  QuotaKind(String key, String sentence) {
+    this.key = key;
+    this.sentence = sentence;
+  }
+
+  String key() {
+    return key;
+  }
+
+  private boolean isSize() {
+    return this == PRODUCE || this == CONSUME;
+  }
+
+  /** Reads a value such as {@code 10MB} or {@code 2.5}. */
+  double read(String text) {
+    Matcher size = SIZE.matcher(text);
+    if (!size.matches() || (!isSize() && !text.matches("[0-9.]+"))) {
+      throw new CommandException(
+          "%s is no %s"
+              .formatted(text, isSize() ? "number of bytes; write 500KB or 10MB" : "number"));
+    }
+    double number = Double.parseDouble(size.group(1));
+    long unit =
+        switch (size.group(2).toUpperCase(Locale.ROOT)) {
+          case "K" -> 1 << 10;
+          case "M" -> 1 << 20;
+          case "G" -> 1 << 30;
+          default -> 1;
+        };
+    return isSize() ? Math.round(number * unit) : number;
+  }
+
+  /** What a client may do: {@code produce 10 MB a second}. */
+  String words(double value) {
+    String number = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
+    return sentence.formatted(isSize() ? Bytes.text((long) value) : number);
+  }
+
+  static Optional<QuotaKind> find(String key) {
+    return Arrays.stream(values()).filter(kind -> kind.key.equals(key)).findFirst();
+  }
+
+  /** Describes a quota, also one that this program does not know. */
+  static String words(String key, double value) {
+    return find(key).map(kind -> kind.words(value)).orElse(key + "=" + value);
+  }
+}

@@ -1,0 +1,5 @@
+/** Commands that start brokers on this machine. */
+@NullMarked
+package io.dure.cli.local;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,203 @@
+package io.dure.cli.records;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.security.AclOperation;
+import io.dure.security.ResourceType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code dure group}: shows consumer groups and their lag, resets their offsets, and deletes them.
+ */
+@Command(
+    name = "group",
+    mixinStandardHelpOptions = true,
+    description = "List, describe, reset and delete consumer groups.",
+    subcommands = {
+      GroupCommand.ListAll.class,
+      GroupCommand.Describe.class,
+      GroupResetCommand.class,
+      GroupCommand.Delete.class
+    },
+    synopsisSubcommandLabel = "(list | describe | reset | delete)")
+public final class GroupCommand {
+  private GroupCommand() {}
+
+  private static String text(OptionalLong value) {
+    return value.isPresent() ? String.valueOf(value.getAsLong()) : "-";
+  }
+
+  @Command(
+      name = "list",
+      mixinStandardHelpOptions = true,
+      description = "List the groups with their members and their lag in records.")
+  static final class ListAll implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+
+    @Override
+    public Integer call() throws Exception {
+      try (Admin admin = cluster.majorityAdmin()) {
+        List<GroupView> groups = GroupView.read(admin, GroupView.names(admin));
+        TerminalOutput terminalOutput = TerminalOutput.standard();
+        if (cluster.json()) {
+          terminalOutput.line(
+              Json.write(
+                  groups.stream()
+                      .map(g ->
+                          object(
+                              "id",
+                              g.id(),
+                              "state",
+                              g.state(),
+                              "type",
+                              g.type(),
+                              "members",
+                              g.members(),
+                              "lag",
+                              GroupView.boxed(g.lag())))
+                      .toList()));
+        } else if (groups.isEmpty()) {
+          terminalOutput.line("no groups yet; a consumer with a group.id makes one");
+        } else {
+          terminalOutput.table(
+              List.of("GROUP", "STATE", "TYPE", "MEMBERS", "PARTITIONS", "LAG"), rows(groups));
+        }
+        return 0;
+      }
+    }
+
+    private static List<List<Cell>> rows(List<GroupView> groups) {
+      var rows = new ArrayList<List<Cell>>();
+      for (GroupView group : groups) {
+        rows.add(
+            List.of(
+                new Cell(group.id(), Ink.NAME),
+                Cell.of(group.state()),
+                Cell.of(group.type()),
+                Cell.of(group.members()),
+                Cell.of(group.shares().size()),
+                new Cell(text(group.lag()), group.lag().orElse(0) == 0 ? Ink.PLAIN : Ink.WARN)));
+      }
+      return rows;
+    }
+  }
+
+  @Command(
+      name = "describe",
+      mixinStandardHelpOptions = true,
+      description = "Show what a group has read of each partition, and by which member.")
+  static final class Describe implements Callable<Integer>, RequiredAccess.Known {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Groups to describe.")
+    List<String> names = List.of();
+
+    @Override
+    public RequiredAccess requiredAccess() {
+      return RequiredAccess.to(cluster, AclOperation.DESCRIBE, ResourceType.GROUP, names);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+      try (Admin admin = cluster.majorityAdmin()) {
+        List<GroupView> groups = GroupView.read(admin, names);
+        TerminalOutput terminalOutput = TerminalOutput.standard();
+        if (cluster.json()) {
+          terminalOutput.line(Json.write(groups.stream().map(GroupView::asMap).toList()));
+          return 0;
+        }
+        for (GroupView group : groups) {
+          long unknown = group.shares().stream().filter(share -> share.lag().isEmpty()).count();
+          terminalOutput.line(
+              terminalOutput.ink(Ink.BOLD, "group " + group.id())
+                  + "  "
+                  + group.state()
+                  + "  "
+                  + group.members()
+                  + (group.members() == 1 ? " member" : " members")
+                  + "  lag "
+                  + text(group.lag())
+                  + (unknown == 0 ? "" : " (not known of " + unknown + " partitions)"));
+          if (!group.shares().isEmpty()) {
+            terminalOutput.table(
+                List.of("PARTITION", "COMMITTED", "END", "LAG", "CLIENT", "HOST"), rows(group));
+          }
+          terminalOutput.blank();
+        }
+        return 0;
+      }
+    }
+
+    private static List<List<Cell>> rows(GroupView group) {
+      var rows = new ArrayList<List<Cell>>();
+      for (GroupView.Share share : group.shares()) {
+        OptionalLong lag = share.lag();
+        rows.add(
+            List.of(
+                new Cell(share.partition().toString(), Ink.NAME),
+                Cell.of(text(share.committed())),
+                Cell.of(text(share.end())),
+                new Cell(text(lag), lag.orElse(0) == 0 ? Ink.PLAIN : Ink.WARN),
+                share.reader().map(r -> Cell.of(r.clientId())).orElse(new Cell("nobody", Ink.DIM)),
+                Cell.of(share.reader().map(GroupView.Reader::host).orElse("-"))));
+      }
+      return rows;
+    }
+  }
+
+  @Command(
+      name = "delete",
+      mixinStandardHelpOptions = true,
+      description = "Delete groups that nobody is in, with all they have committed.")
+  static final class Delete implements Callable<Integer> {
+    @Mixin ClusterOptions cluster = new ClusterOptions();
+
+    @Parameters(paramLabel = "GROUP", arity = "1..*", description = "Groups to delete.")
+    List<String> names = List.of();
+
+    @Override
+    public Integer call() throws Exception {
+      try (Admin admin = cluster.majorityAdmin()) {
+        new DeletionResult(
+                names,
+                admin.deleteConsumerGroups(Set.copyOf(names)).deletedGroups(),
+                Delete::refusal,
+                name ->
+                    RequiredAccess.to(
+                        cluster, AclOperation.DELETE, ResourceType.GROUP, List.of(name)))
+            .tell(cluster);
+        return 0;
+      }
+    }
+
+    private static Optional<String> refusal(Throwable failure) {
+      if (failure instanceof GroupIdNotFoundException) {
+        return Optional.of("no such group: %s; " + DURE + " group list names them all");
+      }
+      return failure instanceof GroupNotEmptyException
+          ? Optional.of(
+              "not deleted, as a consumer is still in it: %s; stop its consumers first ("
+                  + DURE
+                  + " group describe shows them)")
+          : Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,214 @@
+package io.dure.cli.records;
+
+import static io.dure.base.Json.object;
+import static io.dure.base.ProgramName.DURE;
+
+import io.dure.cli.terminal.CommandException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+
+/**
+ * A consumer group with its members and offsets, as the Admin client reports them at one moment.
+ */
+record GroupView(String id, String state, String type, int members, List<Share> shares) {
+
+  /**
+   * A partition that is assigned to the group or has a committed offset.
+   *
+   * @param committed the next offset to read; empty before the first commit
+   * @param end the offset after the last readable record (exclusive); empty if the partition has no
+   *     leader or its topic was deleted
+   */
+  record Share(
+      TopicPartition partition, OptionalLong committed, OptionalLong end, Optional<Reader> reader) {
+    /** The number of unread records; empty if one of the offsets is unknown. */
+    OptionalLong lag() {
+      return committed.isPresent() && end.isPresent()
+          ? OptionalLong.of(Math.max(0, end.getAsLong() - committed.getAsLong()))
+          : OptionalLong.empty();
+    }
+  }
+
+  /** The member to which a partition is assigned. */
+  record Reader(String memberId, String clientId, String host) {}
+
+  /** The sum of the known lags; empty if there are partitions and none of their lags is known. */
+  OptionalLong lag() {
+    List<OptionalLong> known =
+        shares.stream().map(Share::lag).filter(OptionalLong::isPresent).toList();
+    return known.isEmpty() && !shares.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(known.stream().mapToLong(OptionalLong::getAsLong).sum());
+  }
+
+  @SuppressWarnings("removal") // kafka-clients 5 removes it
+  static List<String> names(Admin admin) throws ExecutionException, InterruptedException {
+    return admin.listConsumerGroups().all().get().stream()
+        .map(group -> group.groupId())
+        .sorted()
+        .toList();
+  }
+
+  /** Returns the groups with these names, in the same order. */
+  static List<GroupView> read(Admin admin, Collection<String> names)
+      throws ExecutionException, InterruptedException {
+    if (names.isEmpty()) {
+      return List.of();
+    }
+    Map<String, KafkaFuture<ConsumerGroupDescription>> described =
+        admin.describeConsumerGroups(names).describedGroups();
+    var specs = new HashMap<String, ListConsumerGroupOffsetsSpec>();
+    names.forEach(name -> specs.put(name, new ListConsumerGroupOffsetsSpec()));
+    Map<String, Map<TopicPartition, OffsetAndMetadata>> committed =
+        admin.listConsumerGroupOffsets(specs).all().get();
+    var groups = new ArrayList<ConsumerGroupDescription>();
+    Set<TopicPartition> all = new HashSet<>();
+    for (String name : names) {
+      ConsumerGroupDescription group = found(name, described);
+      groups.add(group);
+      all.addAll(committed.getOrDefault(name, Map.of()).keySet());
+      group.members().forEach(m -> all.addAll(m.assignment().topicPartitions()));
+    }
+    Map<TopicPartition, Long> ends = ends(admin, all);
+    return groups.stream()
+        .map(group -> of(group, committed.getOrDefault(group.groupId(), Map.of()), ends))
+        .toList();
+  }
+
+  private static ConsumerGroupDescription found(
+      String name, Map<String, KafkaFuture<ConsumerGroupDescription>> described)
+      throws ExecutionException, InterruptedException {
+    try {
+      return Objects.requireNonNull(described.get(name)).get();
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof GroupIdNotFoundException) {
+        throw new CommandException(
+            "no such group: " + name + "; " + DURE + " group list names them all");
+      }
+      throw failure;
+    }
+  }
+
+  private static GroupView of(
+      ConsumerGroupDescription group,
+      Map<TopicPartition, OffsetAndMetadata> committed,
+      Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Reader> readers = new HashMap<>();
+    for (MemberDescription member : group.members()) {
+      var reader = new Reader(member.consumerId(), member.clientId(), member.host());
+      member.assignment().topicPartitions().forEach(p -> readers.put(p, reader));
+    }
+    Map<TopicPartition, Share> shares =
+        new TreeMap<>(
+            Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition));
+    Set<TopicPartition> known = new HashSet<>(readers.keySet());
+    committed.forEach((partition, offset) -> {
+      if (offset != null) {
+        known.add(partition);
+      }
+    });
+    for (TopicPartition partition : known) {
+      OffsetAndMetadata offset = committed.get(partition);
+      Long end = ends.get(partition);
+      shares.put(
+          partition,
+          new Share(
+              partition,
+              offset == null ? OptionalLong.empty() : OptionalLong.of(offset.offset()),
+              end == null ? OptionalLong.empty() : OptionalLong.of(end),
+              Optional.ofNullable(readers.get(partition))));
+    }
+    return new GroupView(
+        group.groupId(),
+        group.groupState().toString(),
+        group.type().toString(),
+        group.members().size(),
+        List.copyOf(shares.values()));
+  }
+
+  /**
+   * Returns the ends of the partitions. Partitions of deleted topics, and those without a leader,
+   * are left out.
+   */
+  static Map<TopicPartition, Long> ends(Admin admin, Set<TopicPartition> partitions)
+      throws ExecutionException, InterruptedException {
+    Set<String> existing = admin.listTopics().names().get();
+    Map<TopicPartition, OffsetSpec> wanted =
+        partitions.stream()
+            .filter(p -> existing.contains(p.topic()))
+            .collect(Collectors.toMap(p -> p, _ -> OffsetSpec.latest()));
+    var result = admin.listOffsets(wanted);
+    Map<TopicPartition, Long> ends = new HashMap<>();
+    for (TopicPartition partition : wanted.keySet()) {
+      try {
+        ListOffsetsResultInfo info = result.partitionResult(partition).get();
+        ends.put(partition, info.offset());
+      } catch (ExecutionException leaderless) {
+        // Shown as unknown.
+      }
+    }
+    return ends;
+  }
+
+  Map<String, Object> asMap() {
+    return object(
+        "id",
+        id,
+        "state",
+        state,
+        "type",
+        type,
+        "members",
+        members,
+        "lag",
+        boxed(lag()),
+        "partitions",
+        shares.stream().map(GroupView::shareMap).toList());
+  }
+
+  private static Map<String, Object> shareMap(Share share) {
+    return object(
+        "topic",
+        share.partition().topic(),
+        "partition",
+        share.partition().partition(),
+        "committed",
+        boxed(share.committed()),
+        "end",
+        boxed(share.end()),
+        "lag",
+        boxed(share.lag()),
+        "member",
+        share.reader().map(Reader::memberId),
+        "client",
+        share.reader().map(Reader::clientId),
+        "host",
+        share.reader().map(Reader::host));
+  }
+
+  static Optional<Long> boxed(OptionalLong value) {
+    return value.isPresent() ? Optional.of(value.getAsLong()) : Optional.empty();
+  }
+}

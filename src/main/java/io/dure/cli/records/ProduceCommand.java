@@ -1,0 +1,335 @@
+package io.dure.cli.records;
+
+import static io.dure.base.Json.object;
+
+import io.dure.base.Json;
+import io.dure.cli.client.ClusterOptions;
+import io.dure.cli.client.FailureText;
+import io.dure.cli.client.RequiredAccess;
+import io.dure.cli.terminal.CommandException;
+import io.dure.cli.terminal.InputLines;
+import io.dure.cli.terminal.TerminalOutput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code dure produce}: writes each line of standard input as a record, unchanged. Ends when all
+ * are acknowledged, or after the first that fails. One thread reads and sends, as it may block on
+ * the input; the main thread handles the results, in the order of the lines.
+ */
+@Command(
+    name = "produce",
+    mixinStandardHelpOptions = true,
+    description = "Write records: each line of standard input, or each -m.")
+public final class ProduceCommand implements Callable<Integer>, RequiredAccess.Known {
+  /**
+   * Most records whose result was not handled yet. Bounds the memory if the input is faster than
+   * the cluster.
+   */
+  private static final int UNANSWERED_MAX = 10_000;
+
+  /**
+   * How long to wait beyond the producer's own delivery timeout, so that the producer reports it if
+   * it can.
+   */
+  private static final int GIVE_UP_MS = 1_000;
+
+  @Mixin ClusterOptions cluster = new ClusterOptions();
+
+  @Parameters(paramLabel = "TOPIC", description = "Where to write.")
+  String topic = "";
+
+  @Option(
+      names = {"-m", "--message"},
+      paramLabel = "TEXT",
+      description = "A record's value; may be repeated.")
+  List<String> messages = List.of();
+
+  @Option(
+      names = {"-k", "--key"},
+      paramLabel = "KEY",
+      description = "The key of every record.")
+  Optional<String> key = Optional.empty();
+
+  @Option(
+      names = {"-K", "--key-separator"},
+      paramLabel = "TEXT",
+      description = "What comes before it on a line is the record's key.")
+  Optional<String> separator = Optional.empty();
+
+  @Option(
+      names = {"-p", "--partition"},
+      paramLabel = "N",
+      description = "Write to this partition only.")
+  Optional<Integer> partition = Optional.empty();
+
+  @Option(
+      names = {"-z", "--compression"},
+      paramLabel = "CODEC",
+      defaultValue = "none",
+      description = "none, gzip, snappy, lz4 or zstd (default ${DEFAULT-VALUE}).")
+  String compression = "none";
+
+  @Option(names = "--create", description = "Create the topic if it does not exist.")
+  boolean create;
+
+  /** The source of the records. Returns an empty {@link Optional} at its end. */
+  private interface Input {
+    Optional<byte[]> next() throws IOException;
+  }
+
+  /**
+   * The record of one line.
+   *
+   * @param number counts from 1
+   */
+  private record Sent(long number, CompletableFuture<RecordMetadata> result) {}
+
+  /** Records in the order of the lines, then an empty {@link Optional} at the end of the input. */
+  private final BlockingQueue<Optional<Sent>> unanswered = new ArrayBlockingQueue<>(UNANSWERED_MAX);
+
+  private final TerminalOutput terminalOutput = TerminalOutput.standard();
+  private final ProduceTally tally = new ProduceTally();
+  private int deliveryMs;
+
+  /** Whether the topic did not exist when the command started. */
+  private boolean topicMissing;
+
+  /** How long to wait for the result of a record. */
+  private long resultMs;
+
+  /** Why the input could not be read to its end. */
+  private volatile Optional<String> unreadable = Optional.empty();
+
+  /** True after the first failure. No further record is sent then. */
+  private volatile boolean failed;
+
+  @Override
+  public RequiredAccess requiredAccess() {
+    String write = RequiredAccess.grant("--write", topic);
+    return new RequiredAccess(
+        cluster,
+        topicMissing
+            ? List.of(write, RequiredAccess.grant("create topic", topic))
+            : List.of(write));
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    var settings = cluster.client();
+    cluster.requireMajority();
+    try (Admin admin = Admin.create(settings)) {
+      var target = new ProduceTopic(admin, topic);
+      topicMissing = target.isMissing();
+      if (topicMissing) {
+        target.createOrWarn(create);
+      }
+    }
+    settings.remove("default.api.timeout.ms");
+    settings.put("acks", "all");
+    settings.put("linger.ms", 5);
+    settings.put("compression.type", compression);
+    settings.put("max.block.ms", cluster.timeoutMs);
+    // The producer requires it to be longer than linger.ms and request.timeout.ms together.
+    deliveryMs = Math.max(cluster.timeoutMs, Math.min(cluster.timeoutMs, 5_000) + 100);
+    settings.put("delivery.timeout.ms", deliveryMs);
+    resultMs = (long) deliveryMs + GIVE_UP_MS;
+    var bytes = new ByteArraySerializer();
+    try (var producer = new KafkaProducer<>(settings, bytes, bytes)) {
+      if (partition.isPresent()) {
+        requirePartition(producer.partitionsFor(topic).size(), partition.get());
+      }
+      Thread.ofPlatform().daemon().name("produce-input").start(() -> send(producer));
+      handleResults(producer);
+    }
+    Optional<String> failure = tally.failure().or(() -> unreadable);
+    if (failure.isPresent()) {
+      throw new CommandException(failure.get());
+    }
+    if (!cluster.json()) {
+      terminalOutput.line(
+          tally.acknowledged()
+              + (tally.acknowledged() == 1 ? " record" : " records")
+              + " acknowledged");
+    }
+    return 0;
+  }
+
+  private void requirePartition(int count, int wanted) {
+    if (wanted < 0 || wanted >= count) {
+      throw new CommandException(
+          count == 1
+              ? "%s has partition 0 only, not %d".formatted(topic, wanted)
+              : "%s has partitions 0 to %d, not %d".formatted(topic, count - 1, wanted));
+    }
+  }
+
+  /** Sends the records of the input until one fails. */
+  private void send(KafkaProducer<byte[], byte[]> producer) {
+    try {
+      try {
+        long number = 0;
+        Input input = messages.isEmpty() ? new InputLines(System.in)::next : ofMessages();
+        for (Optional<byte[]> line = input.next(); line.isPresent(); line = input.next()) {
+          if (failed) {
+            return;
+          }
+          send(producer, ++number, line.get());
+        }
+      } catch (IOException e) {
+        unreadable = Optional.of("the input cannot be read on: " + e.getMessage());
+      }
+      unanswered.put(Optional.empty());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Input ofMessages() {
+    Iterator<String> left = messages.iterator();
+    return () ->
+        left.hasNext()
+            ? Optional.of(left.next().getBytes(StandardCharsets.UTF_8))
+            : Optional.empty();
+  }
+
+  private void send(KafkaProducer<byte[], byte[]> producer, long number, byte[] line)
+      throws InterruptedException {
+    var result = new CompletableFuture<RecordMetadata>();
+    unanswered.put(Optional.of(new Sent(number, result)));
+    if (failed) {
+      result.cancel(false);
+      return;
+    }
+    try {
+      var _ =
+          producer.send(
+              record(line),
+              (at, failure) -> {
+                if (failure == null) {
+                  result.complete(at);
+                } else {
+                  fail(result, failure);
+                }
+              });
+    } catch (KafkaException | IllegalStateException e) {
+      fail(result, e);
+    }
+  }
+
+  private void fail(CompletableFuture<RecordMetadata> result, Exception failure) {
+    failed = true;
+    result.completeExceptionally(failure);
+  }
+
+  private ProducerRecord<byte[], byte[]> record(byte[] line) {
+    byte[] recordKey = key.map(text -> text.getBytes(StandardCharsets.UTF_8)).orElse(null);
+    byte[] value = line;
+    if (separator.isPresent()) {
+      byte[] between = separator.get().getBytes(StandardCharsets.UTF_8);
+      int cut = indexOf(line, between);
+      if (cut >= 0) {
+        recordKey = Arrays.copyOf(line, cut);
+        value = Arrays.copyOfRange(line, cut + between.length, line.length);
+      }
+    }
+    return new ProducerRecord<>(topic, partition.orElse(null), recordKey, value);
+  }
+
+  private static int indexOf(byte[] line, byte[] wanted) {
+    for (int at = 0; at + wanted.length <= line.length; at++) {
+      if (Arrays.equals(line, at, at + wanted.length, wanted, 0, wanted.length)) {
+        return at;
+      }
+    }
+    return -1;
+  }
+
+  /**
+   * Handles the results of all records that are sent. Returns at the end of the input, or after a
+   * failure without waiting for further input.
+   */
+  private void handleResults(KafkaProducer<byte[], byte[]> producer) throws InterruptedException {
+    Optional<Sent> oldest = unanswered.take();
+    while (oldest.isPresent()) {
+      handleResult(oldest.get(), producer);
+      oldest =
+          failed
+              ? Objects.requireNonNullElse(unanswered.poll(), Optional.empty())
+              : unanswered.take();
+    }
+  }
+
+  private void handleResult(Sent sent, KafkaProducer<byte[], byte[]> producer)
+      throws InterruptedException {
+    try {
+      RecordMetadata at = sent.result().get(resultMs, TimeUnit.MILLISECONDS);
+      tally.acknowledged(sent.number());
+      if (cluster.json()) {
+        terminalOutput.line(
+            Json.write(
+                object("topic", at.topic(), "partition", at.partition(), "offset", at.offset())));
+      }
+    } catch (CancellationException e) {
+      // It was not sent, as an earlier one had failed.
+    } catch (TimeoutException e) {
+      // A producer that gets no producer id sends nothing, and does not time out either.
+      tally.refused(
+          sent.number(), " within %d ms: too few brokers are within reach".formatted(deliveryMs));
+      failed = true;
+      resultMs = 0;
+      producer.close(Duration.ZERO);
+    } catch (ExecutionException e) {
+      tally.refused(sent.number(), ": " + reason(e));
+    }
+  }
+
+  private String reason(ExecutionException failure) {
+    if (topicMissing && isCausedBy(failure, UnknownTopicOrPartitionException.class)) {
+      return "the broker did not create topic " + topic + "; add --create to create it";
+    }
+    // A producer that may write to no topic at all gets no producer id.
+    return FailureText.of(
+        isCausedBy(failure, ClusterAuthorizationException.class)
+            ? new TopicAuthorizationException(Set.of(topic))
+            : failure,
+        this::requiredAccess);
+  }
+
+  private static boolean isCausedBy(Throwable failure, Class<? extends Throwable> type) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (type.isInstance(cause)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,59 @@
+package io.dure.cli.records;
+
+import io.dure.cli.terminal.MissingName;
+import io.dure.cli.terminal.StandardStreams;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+
+/** Finds out whether the topic of {@code dure produce} exists, before a producer can create it. */
+record ProduceTopic(Admin admin, String name) {
+  /** Returns false also if the user may not describe the topic; the producer reports that. */
+  boolean isMissing() throws ExecutionException, InterruptedException {
+    try {
+      admin.describeTopics(List.of(name)).allTopicNames().get();
+      return false;
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof UnknownTopicOrPartitionException) {
+        return true;
+      }
+      if (failure.getCause() instanceof TopicAuthorizationException) {
+        return false;
+      }
+      throw failure;
+    }
+  }
+
+  /**
+   * Creates the topic if the user asks for that. For a script without {@code --create} the broker's
+   * settings decide, as for any producer.
+   */
+  void createOrWarn(boolean create) throws ExecutionException, InterruptedException, IOException {
+    if (!create) {
+      MissingName missing = MissingName.among("topic", name, admin.listTopics().names().get());
+      if (!StandardStreams.isInteractive()) {
+        missing.warn(
+            "The first record creates %s if auto.create.topics.enable is true. Add --create if that is intended."
+                .formatted(name));
+        return;
+      }
+      missing.confirm();
+    }
+    try {
+      admin
+          .createTopics(List.of(new NewTopic(name, Optional.empty(), Optional.empty())))
+          .all()
+          .get();
+    } catch (ExecutionException failure) {
+      if (!(failure.getCause() instanceof TopicExistsException)) {
+        throw failure;
+      }
+    }
+  }
+}

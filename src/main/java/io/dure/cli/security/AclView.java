@@ -1,0 +1,128 @@
+package io.dure.cli.security;
+
+import static io.dure.base.Json.object;
+
+import io.dure.cli.client.AclWords;
+import io.dure.cli.terminal.TerminalOutput;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Ink;
+import io.dure.security.Acl;
+import io.dure.security.AclOperation;
+import io.dure.security.PermissionType;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+
+/** Rules of a cluster's access lists (ACLs), ordered by user and resource. */
+record AclView(List<Acl> rules) {
+  static final AclView EMPTY = new AclView(List.of());
+
+  private static final Comparator<Acl> BY_USER =
+      Comparator.comparing(Acl::principal)
+          .thenComparing(Acl::resource)
+          .thenComparing(Acl::permission)
+          .thenComparing(Acl::host)
+          .thenComparing(Acl::operation);
+
+  static AclView of(Collection<Acl> rules) {
+    return new AclView(rules.stream().sorted(BY_USER).toList());
+  }
+
+  static AclView read(Admin admin, ResourcePatternFilter resources)
+      throws ExecutionException, InterruptedException {
+    var filter = new AclBindingFilter(resources, AccessControlEntryFilter.ANY);
+    return of(
+        admin.describeAcls(filter).values().get().stream()
+            .flatMap(binding -> AclBindings.acl(binding).stream())
+            .toList());
+  }
+
+  static AclView all(Admin admin) throws ExecutionException, InterruptedException {
+    return read(admin, ResourcePatternFilter.ANY);
+  }
+
+  /** Empty if the brokers keep no access lists: then every user may do everything. */
+  static Optional<AclView> find(Admin admin) throws ExecutionException, InterruptedException {
+    try {
+      return Optional.of(all(admin));
+    } catch (ExecutionException failure) {
+      if (failure.getCause() instanceof SecurityDisabledException) {
+        return Optional.empty();
+      }
+      throw failure;
+    }
+  }
+
+  /** Returns the rules that name this principal, without those for every user. */
+  AclView naming(String principal) {
+    return new AclView(rules.stream().filter(each -> each.principal().equals(principal)).toList());
+  }
+
+  /** Returns the rules that apply to this principal. */
+  AclView applyingTo(String principal) {
+    return new AclView(
+        rules.stream()
+            .filter(
+                each -> each.principal().equals(principal) || each.principal().equals(Acl.EVERYONE))
+            .toList());
+  }
+
+  /** Prints one row for all that a user may do with the same resource. */
+  void print(TerminalOutput output) {
+    Map<Acl, List<AclOperation>> rows = new TreeMap<>(BY_USER);
+    rules.forEach(rule ->
+        rows.computeIfAbsent(withoutOperation(rule), _ -> new ArrayList<>()).add(rule.operation()));
+    List<List<Cell>> cells = new ArrayList<>();
+    rows.forEach((row, operations) -> cells.add(cells(row, operations)));
+    output.table(List.of("USER", "MAY", "WHAT", "FROM"), cells);
+  }
+
+  private static Acl withoutOperation(Acl rule) {
+    return new Acl(
+        rule.resource(), rule.principal(), rule.host(), AclOperation.ALL, rule.permission());
+  }
+
+  private static List<Cell> cells(Acl row, List<AclOperation> operations) {
+    boolean isDenied = row.permission() == PermissionType.DENY;
+    String deeds = operations.stream().map(AclWords::word).collect(Collectors.joining(", "));
+    return List.of(
+        new Cell(AclWords.user(row.principal()), Ink.NAME),
+        isDenied ? new Cell("not " + deeds, Ink.BAD) : Cell.of(deeds),
+        Cell.of(AclWords.resource(row.resource())),
+        row.host().equals(Acl.ANY_HOST) ? new Cell("anywhere", Ink.DIM) : Cell.of(row.host()));
+  }
+
+  /** Returns the rules with Kafka's names, for JSON. */
+  List<Map<String, Object>> asMaps() {
+    return rules.stream().map(AclView::asMap).toList();
+  }
+
+  static Map<String, Object> asMap(Acl rule) {
+    return object(
+        "principal",
+        rule.principal(),
+        "permission",
+        rule.permission(),
+        "operation",
+        rule.operation(),
+        "type",
+        rule.resource().type(),
+        "pattern",
+        rule.resource().patternType(),
+        "name",
+        rule.resource().name(),
+        "host",
+        rule.host());
+  }
+}

@@ -1,0 +1,82 @@
+package io.dure.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.pki.AdminFiles;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When a command uses the admin's client file that lies in this folder. */
+class LocalClientFileTest {
+  private static final String NOBODY = "127.0.0.1:1";
+
+  @TempDir private Path folder;
+  private List<Path> data = List.of();
+
+  @BeforeEach
+  void write() throws Exception {
+    data = List.of(folder.resolve("none"), folder.resolve("one"), folder.resolve("two"));
+    write("one", "127.0.0.1:1,127.0.0.1:2");
+    write("two", "10.0.0.1:9092");
+  }
+
+  private void write(String name, String bootstrap) throws IOException {
+    new AdminFiles(bootstrap, "secret", "a certificate")
+        .write(Files.createDirectories(folder.resolve(name)));
+  }
+
+  private Path file(String name) {
+    return folder.resolve(name).resolve("client/admin.properties");
+  }
+
+  @Test
+  void theFileOfTheClusterAskedIsUsed() {
+    assertThat(LocalClientFile.find(data, NOBODY, false)).contains(file("one"));
+    assertThat(LocalClientFile.find(data, "127.0.0.1:3,127.0.0.1:2", false)).contains(file("one"));
+    assertThat(LocalClientFile.find(data, "127.0.0.1:3", false)).isEmpty();
+  }
+
+  @Test
+  void whoNamesNoClusterGetsTheOneThatIsHere() {
+    assertThat(LocalClientFile.find(data, "127.0.0.1:3", true)).contains(file("one"));
+    assertThat(LocalClientFile.find(data.subList(2, 3), "127.0.0.1:3", true)).contains(file("two"));
+  }
+
+  @Test
+  void anOpenClusterAtTheSameAddressNeedsNone() throws Exception {
+    try (var open = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      Thread.ofPlatform().daemon().start(() -> greetAll(open));
+      String address = "127.0.0.1:" + open.getLocalPort();
+      write("one", address);
+
+      assertThat(LocalClientFile.find(data, address, false)).isEmpty();
+      assertThat(LocalClientFile.find(data, address, true)).isEmpty();
+    }
+  }
+
+  /** Answers ApiVersions as far as the command looks at the answer. */
+  private static void greetAll(ServerSocket open) {
+    while (!open.isClosed()) {
+      try (Socket client = open.accept()) {
+        var in = new DataInputStream(client.getInputStream());
+        in.skipNBytes(8);
+        var out = new DataOutputStream(client.getOutputStream());
+        out.writeInt(6);
+        out.writeInt(in.readInt());
+        out.writeShort(0);
+      } catch (IOException over) {
+        // the test has closed the socket
+      }
+    }
+  }
+}

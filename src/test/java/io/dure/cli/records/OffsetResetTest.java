@@ -1,0 +1,50 @@
+package io.dure.cli.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.dure.base.Json;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class OffsetResetTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  private static OffsetReset reset(long previous, long offset) {
+    return new OffsetReset(ORDERS, 10, 100, Optional.of(previous), offset);
+  }
+
+  @Test
+  void offsetOutsideThePartitionIsRejected() {
+    assertThatThrownBy(() -> reset(50, 101))
+        .hasMessageContainingAll("outside orders-0", "starts at 10 and ends at 100", "--to latest");
+    assertThatThrownBy(() -> reset(50, 9)).hasMessageContaining("--to earliest");
+  }
+
+  @Test
+  void timeInMillisecondsIsRejectedWithItsNotation() {
+    assertThatThrownBy(() -> reset(50, 1_798_273_228_000L))
+        .hasMessageEndingWith("--to 2026-12-26T08:20:28Z");
+  }
+
+  @Test
+  void skippedAndRepeatedRecordsAreCounted() {
+    assertThat(reset(50, 100).skipped()).contains(50L);
+    assertThat(reset(50, 100).repeated()).contains(0L);
+    assertThat(reset(50, 10).skipped()).contains(0L);
+    assertThat(reset(50, 10).repeated()).contains(40L);
+  }
+
+  @Test
+  void recordsThatDoNotExistAreNotCounted() {
+    assertThat(reset(3, 12).skipped()).contains(2L);
+    assertThat(reset(500, 90).repeated()).contains(10L);
+  }
+
+  @Test
+  void countsAreUnknownWithoutAPreviousOffset() {
+    assertThat(Json.write(new OffsetReset(ORDERS, 0, 5, Optional.empty(), 5).asMap()))
+        .endsWith("\"offset\":5,\"previous\":null,\"skipped\":null,\"repeated\":null}");
+  }
+}

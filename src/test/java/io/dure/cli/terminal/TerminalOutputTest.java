@@ -1,0 +1,76 @@
+package io.dure.cli.terminal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.dure.base.Json;
+import io.dure.cli.terminal.TerminalOutput.Cell;
+import io.dure.cli.terminal.TerminalOutput.Ink;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TerminalOutputTest {
+  private static final String NAME = "a\u001b[31m\r\n" + Character.toString(0x202e);
+  private static final String ESCAPED = "a\\u001b[31m\\r\\n\\u202e";
+
+  private final ByteArrayOutputStream written = new ByteArrayOutputStream();
+
+  @Test
+  void onlyTheProgramsOwnColoursReachTheTerminal() {
+    var output = new TerminalOutput(written, true);
+
+    output.line(output.ink(Ink.BOLD, NAME) + "1 " + NAME);
+
+    assertThat(written.toString(UTF_8))
+        .isEqualTo("\u001b[1m" + ESCAPED + "\u001b[0m1 " + ESCAPED + "\n");
+  }
+
+  @Test
+  void columnsAreAlignedAfterEscaping() {
+    new TerminalOutput(written, false)
+        .table(List.of("ID", "LAG"), List.of(List.of(Cell.of("a\nb"), Cell.of(1))));
+
+    assertThat(written.toString(UTF_8)).isEqualTo("ID    LAG\na\\nb  1\n");
+  }
+
+  @Test
+  void linesKeepsLineBreaksAndEscapesTheRest() {
+    new TerminalOutput(written, false).lines("a\rb\nc");
+
+    assertThat(written.toString(UTF_8)).isEqualTo("a\\rb\nc\n");
+  }
+
+  @Test
+  void jsonStaysValidAndKeepsItsValues() throws IOException {
+    String text = NAME + "\\n\"\u007f" + Character.toString(0x9b);
+
+    new TerminalOutput(written, true).line(Json.write(List.of(text)));
+
+    assertThat(new ObjectMapper().readTree(written.toByteArray()).get(0).asText()).isEqualTo(text);
+    assertThat(written.toString(UTF_8).strip()).matches("[ -~]+");
+  }
+
+  @Test
+  void nothingIsWrittenAfterAFailedWrite() {
+    var rejectsX =
+        new FilterOutputStream(written) {
+          @Override
+          public void write(int b) throws IOException {
+            if (b == 'x') {
+              throw new IOException("No space left on device");
+            }
+            super.write(b);
+          }
+        };
+    var output = new TerminalOutput(rejectsX, false);
+
+    List.of("a", "x", "b").forEach(output::line);
+
+    assertThat(written.toString(UTF_8)).isEqualTo("a\n");
+    assertThat(output.failure()).isPresent();
+  }
+}
