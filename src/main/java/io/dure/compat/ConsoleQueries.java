@@ -90,11 +90,7 @@ final class ConsoleQueries {
                   .collect(Collectors.joining(",", "sizes?at=", "")),
               ConsoleTexts::readSizes);
       case Denials it -> toOld(it, "denials?", ConsoleTexts::readDenials);
-      // The previous release responds to an unknown query with the empty text, and logs nothing.
-      default ->
-          new Translation(
-              Protocol10Requests.textRequest(Protocol10Requests.CONSOLE, ""),
-              _ -> Optional.empty());
+      default -> Protocol10Requests.unsupported();
     };
   }
 

@@ -27,9 +27,6 @@ import java.util.function.Function;
  * of Kafka's protocol, or has a negative number in place of the API key.
  */
 final class Protocol10Requests {
-  /** No release has this key, so the node sends an empty response. */
-  private static final short UNSUPPORTED = -1;
-
   static final short CONSOLE = -2;
   private static final short EPOCHS = -3;
   private static final short RECORDS_AS_WRITTEN = -4;
@@ -124,9 +121,12 @@ final class Protocol10Requests {
         RequestCodec.encode(request), bytes -> Optional.of(write.apply(schema.decode(bytes))));
   }
 
-  /** An outgoing request that the previous release lacks. */
+  /**
+   * An outgoing request that the previous release lacks. It is sent as an empty console query,
+   * because that release logs a warning for an unknown key.
+   */
   static Translation unsupported() {
-    return new Translation(textRequest(UNSUPPORTED, ""), _ -> Optional.empty());
+    return new Translation(textRequest(CONSOLE, ""), _ -> Optional.empty());
   }
 
   /** An incoming request without a typed form. No request has the id 0. */

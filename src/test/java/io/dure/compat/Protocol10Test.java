@@ -156,11 +156,11 @@ class Protocol10Test {
   }
 
   @Test
-  void requestThatThePreviousReleaseLacksHasAnUnknownKey() {
+  void requestThatThePreviousReleaseLacksIsSentAsAnEmptyQuery() {
     var request = RequestCodec.encode(new PeerRequest.CleanedEnd(P));
 
     assertThat(hex(encode(client, new PeerMessage.BrokerRequest(1, 2, request))))
-        .endsWith("00000002ffff");
+        .endsWith("00000002fffe");
   }
 
   @Test
