@@ -130,10 +130,11 @@ class PeerLinksTest {
         socket.getOutputStream().write(welcome());
         soon().until(() -> one.events.contains("connected 2"));
         var large = new PeerMessage.ControllerRequest(1, ByteBuffer.allocate(100_000));
+        // Before the sends: the socket's buffer may take the whole queue while they are made.
+        one.events.clear();
         for (int i = 0; i < 1000; i++) {
           one.peers.send(TWO, List.of(large));
         }
-        one.events.clear();
 
         Thread.ofVirtual()
             .start(() -> {
@@ -144,8 +145,7 @@ class PeerLinksTest {
               }
             });
 
-        soon().until(() -> one.events.contains("connected 2"));
-        assertThat(one.peers.waitingBytes(TWO)).isZero();
+        soon().until(() -> one.events.contains("connected 2") && one.peers.waitingBytes(TWO) == 0);
       }
     }
   }
