@@ -5,16 +5,31 @@
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.dure</groupId>
-  <artifactId>dure</artifactId>
+  <artifactId>dure-parent</artifactId>
   <version>0.1.0-SNAPSHOT</version>
-  <name>Dure</name>
-  <description>A cluster of brokers that speaks the Kafka protocol and keeps its promises</description>
+  <packaging>pom</packaging>
+  <name>Dure parent</name>
+  <description>The modules of Dure, and the versions and plugin settings that they share</description>
 
+  <modules>
+    <module>broker</module>
+    <module>dure-test</module>
+    <module>checks/acceptance</module>
+    <module>checks/bench</module>
+    <module>checks/bench/micro</module>
+  </modules>
+
+  <!-- Versions are properties, not managed dependencies: the checks run Apache Kafka with the libraries that it names itself. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
     <kafka.version>4.4.0</kafka.version>
+    <!-- The newest release that is on Maven Central as a whole: 4.4.0 lacks the file connectors, and older ones do not run in it. -->
+    <kafka.complete.version>4.3.1</kafka.complete.version>
+    <!-- dure-test works with these versions and later ones. -->
+    <kafka.oldest.version>3.9.1</kafka.oldest.version>
+    <junit.oldest.version>5.11.4</junit.oldest.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <picocli.version>4.7.7</picocli.version>
@@ -27,109 +42,21 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <jackson.version>2.22.3</jackson.version>
+    <log4j.version>2.25.4</log4j.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <async-profiler.version>4.5</async-profiler.version>
+    <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
+    <!-- javac is done with a small module before the JVM's optimizing compiler pays off. -->
+    <javac.jit.level>1</javac.jit.level>
     <!-- Matters of taste, not of mistakes. -->
     <errorprone.taste>-Xep:MissingSummary:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF -Xep:AddressSelection:OFF -Xep:ArrayRecordComponent:OFF -Xep:BoxingComparator:OFF -Xep:StringSplitter:OFF -Xep:LongDoubleConversion:OFF -Xep:EnumOrdinal:OFF</errorprone.taste>
-    <!-- How many seeds each simulation test runs; ./dev sim runs as many as it is told. -->
-    <sim.seeds>200</sim.seeds>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
 
-  <dependencyManagement>
-    <dependencies>
-      <dependency>
-        <groupId>org.junit</groupId>
-        <artifactId>junit-bom</artifactId>
-        <version>${junit.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
-      </dependency>
-      <!-- kafka-clients asks for 1.7.36, with which logback is not found. -->
-      <dependency>
-        <groupId>org.slf4j</groupId>
-        <artifactId>slf4j-api</artifactId>
-        <version>${slf4j.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
-
-  <dependencies>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-clients</artifactId>
-      <version>${kafka.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <version>${picocli.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-      <version>${re2j.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-      <version>${logback.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>${prometheus.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.jspecify</groupId>
-      <artifactId>jspecify</artifactId>
-      <version>${jspecify.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <version>${assertj.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <version>${awaitility.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <version>${archunit.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- Checks the tokens of logins by OAUTHBEARER. -->
-    <dependency>
-      <groupId>org.bitbucket.b_c</groupId>
-      <artifactId>jose4j</artifactId>
-      <version>${jose4j.version}</version>
-    </dependency>
-    <!-- What kafka-clients reads messages from JSON with (./dev compare). -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-      <version>${jackson.version}</version>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
-
   <build>
-    <finalName>dure</finalName>
+    <finalName>${project.artifactId}</finalName>
     <pluginManagement>
       <plugins>
         <plugin>
@@ -156,6 +83,27 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
+          <configuration>
+            <fork>true</fork>
+            <parameters>true</parameters>
+            <proc>none</proc>
+            <showWarnings>false</showWarnings>
+            <compilerArgs>
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-XX:TieredStopAtLevel=${javac.jit.level}</arg>
+              <!-- Error Prone needs these, where a profile enables it. -->
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+            </compilerArgs>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -166,11 +114,30 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
+          <!-- A module that names this plugin gets its libraries in target/lib. -->
+          <executions>
+            <execution>
+              <id>runtime-libraries</id>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>copy-dependencies</goal>
+              </goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <archive>
+              <addMavenDescriptor>false</addMavenDescriptor>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -235,73 +202,16 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <fork>true</fork>
-          <parameters>true</parameters>
-          <proc>none</proc>
-          <showWarnings>false</showWarnings>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Short-lived: the cheapest compiler and collector start fastest. -->
-          <argLine>-XX:+UseSerialGC ${test.jit} -Xmx1500m --enable-native-access=ALL-UNNAMED -Ddure.fork=${surefire.forkNumber}</argLine>
-          <systemPropertyVariables>
-            <sim.seeds>${sim.seeds}</sim.seeds>
-          </systemPropertyVariables>
-          <trimStackTrace>true</trimStackTrace>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>runtime-libraries</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <addMavenDescriptor>false</addMavenDescriptor>
-            <manifest>
-              <mainClass>io.dure.cli.Main</mainClass>
-              <addClasspath>true</addClasspath>
-              <classpathPrefix>lib/</classpathPrefix>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-            <manifestEntries>
-              <!-- zstd, snappy and lz4 load native code; without this the JVM warns on every start. -->
-              <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-            </manifestEntries>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
+        <inherited>false</inherited>
         <configuration>
           <java>
             <includes>
-              <include>src/*/java/**/*.java</include>
-              <include>bench/src/*/java/**/*.java</include>
-              <include>bench/micro/src/*/java/**/*.java</include>
-              <include>acceptance/src/*/java/**/*.java</include>
+              <include>broker/src/*/java/**/*.java</include>
+              <include>checks/bench/src/*/java/**/*.java</include>
+              <include>checks/bench/micro/src/*/java/**/*.java</include>
+              <include>checks/acceptance/src/*/java/**/*.java</include>
               <include>dure-test/src/*/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
@@ -315,12 +225,12 @@
   </build>
 
   <profiles>
-    <!-- Error Prone and NullAway look at every compilation but the launcher's own (./dure: -Dquick). -->
+    <!-- Error Prone checks test files, except those that errorprone.exempt matches. ./dev build derives it from scripts/lint-exempt.txt. -->
     <profile>
-      <id>checks</id>
+      <id>check-tests</id>
       <activation>
         <property>
-          <name>!quick</name>
+          <name>errorprone.exempt</name>
         </property>
       </activation>
       <build>
@@ -329,38 +239,22 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
-              <!-- The product's code; tests may be as free with null as they like. -->
               <execution>
-                <id>default-compile</id>
+                <id>default-testCompile</id>
                 <configuration>
                   <showWarnings>true</showWarnings>
-                  <compilerArgs>
+                  <compilerArgs combine.children="append">
                     <arg>-Werror</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR ${errorprone.taste} -XepOpt:NullAway:AnnotatedPackages=io.dure -XepOpt:NullAway:JSpecifyMode=true</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                    <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                    <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                    <arg>-J-XX:+UseSerialGC</arg>
+                    <arg>-Xlint:none</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.taste} -XepExcludedPaths:${errorprone.exempt}</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path>
                       <groupId>com.google.errorprone</groupId>
                       <artifactId>error_prone_core</artifactId>
                       <version>${errorprone.version}</version>
-                    </path>
-                    <path>
-                      <groupId>com.uber.nullaway</groupId>
-                      <artifactId>nullaway</artifactId>
-                      <version>${nullaway.version}</version>
                     </path>
                   </annotationProcessorPaths>
                   <proc>full</proc>
@@ -370,6 +264,22 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- Modules without sources, which only fetch Apache Kafka's server and test suites. -->
+    <profile>
+      <id>kafka</id>
+      <modules>
+        <module>checks/bench/kafka</module>
+        <module>checks/acceptance/suites/kafka</module>
+      </modules>
+    </profile>
+    <!-- What needs the artifacts of ./dev package maven. The examples are users' projects, so they do not have this parent. -->
+    <profile>
+      <id>packaged</id>
+      <modules>
+        <module>dure-test/example</module>
+        <module>dure-test/spring-example</module>
+      </modules>
     </profile>
   </profiles>
 </project>

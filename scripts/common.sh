@@ -80,10 +80,24 @@ find_maven() {
 On Debian or Ubuntu: apt-get install maven"
 }
 
-# Runs Maven on the JDK that was found; a JAVA_HOME of 17 would do as well, by its toolchains plugin.
+# maven DIRECTORY [ARGS…]: runs Maven on the JDK that was found; a JAVA_HOME of 17 would do as well, by its toolchains plugin.
 maven() {
   JAVA_HOME="$JDK" MAVEN_OPTS="${MAVEN_OPTS:--XX:+UseSerialGC -XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED}" \
-    mvn -B -f "$ROOT/pom.xml" "$@"
+    mvn -B -f "$1/pom.xml" "${@:2}"
+}
+
+# is_current FILE MODULE [PATH…]: whether FILE is newer than the module's main sources, its poms and the PATHs.
+is_current() {
+  [[ -f "$1" && -z "$(find "$ROOT/$2/src/main" "$ROOT/$2/pom.xml" "$ROOT/pom.xml" "${@:3}" -newer "$1" -print -quit)" ]]
+}
+
+# build_module MODULE JAR [PATH…]: packages a module and the modules that it depends on, unless target/JAR is current.
+build_module() {
+  ! is_current "$ROOT/$1/target/$2" "$1" "${@:3}" || return 0
+  find_maven
+  printf 'building %s\n' "$1" >&2
+  rm -rf "${ROOT:?}/$1/target/lib" "${ROOT:?}/$1/target/$2"
+  maven "$ROOT" -q -Dquick -Dmaven.test.skip=true -pl "$1" -am package >&2
 }
 
 # Flags of both kinds of process. The start-up caches fit these and no others.
@@ -102,9 +116,7 @@ readonly COMMAND_MAIN=io.dure.cli.Main
 readonly RECOVER_MAIN=io.dure.server.RecoverMain
 
 app_is_current() {
-  local jar="$ROOT/target/app/dure.jar"
-  [[ -f "$jar" ]] || return 1
-  [[ -z "$(find "$ROOT/src/main" "$ROOT/pom.xml" -newer "$jar" -print -quit)" ]]
+  is_current "$ROOT/target/app/dure.jar" broker
 }
 
 # Builds target/app if sources are newer. Several processes may start at once: one builds, the others wait for it.
@@ -123,7 +135,8 @@ build_app() {
     : > "$ROOT/target/build.log"
     tell_progress "$ROOT/target/build.log" "$started" "$BASHPID" &
     teller=$!
-    if ! maven -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
+    if ! is_current "$ROOT/broker/target/dure.jar" broker \
+      && ! maven "$ROOT/broker" -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
       stop_telling "$teller"
       printf 'the build failed; its log, %s, ends with:\n' "$ROOT/target/build.log" >&2
       tail -n 40 "$ROOT/target/build.log" >&2
@@ -133,13 +146,13 @@ build_app() {
     rm -f "$ROOT"/target/app/*.aot
     # A running broker keeps the jar it has mapped: a new one takes its place, it is never written over.
     mkdir -p "$ROOT/target/app/lib"
-    for lib in "$ROOT"/target/lib/*.jar; do
+    for lib in "$ROOT"/broker/target/lib/*.jar; do
       [[ -f "$ROOT/target/app/lib/${lib##*/}" ]] || add_library "$lib"
     done
     for lib in "$ROOT"/target/app/lib/*.jar; do
-      [[ -f "$ROOT/target/lib/${lib##*/}" ]] || rm -f "$lib"
+      [[ -f "$ROOT/broker/target/lib/${lib##*/}" ]] || rm -f "$lib"
     done
-    cp "$ROOT/target/dure.jar" "$ROOT/target/app/.dure.jar.new"
+    cp "$ROOT/broker/target/dure.jar" "$ROOT/target/app/.dure.jar.new"
     mv -f "$ROOT/target/app/.dure.jar.new" "$ROOT/target/app/dure.jar"
     printf '%s\n' "$JDK" > "$ROOT/target/app/jdk"
     printf '\nTRAINING\n' >> "$ROOT/target/build.log"

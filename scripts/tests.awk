@@ -1,5 +1,5 @@
 # Of what Maven says while it runs tests: how far it is, each failure with its trace, the sums, and the command that repeats what failed.
-# command: test or it. every: after how many tests to say how far it is, where that is no terminal.
+# command: test, it or soak. every: after how many tests to say how far it is, where that is no terminal.
 function progress() {
   if (tty) { printf "\r  %d tests in %d classes", tests, classes > "/dev/stderr"; fflush("/dev/stderr") }
   else if (tests >= due) { printf "  %d tests in %d classes\n", tests, classes; fflush(); due = tests + every }
@@ -52,5 +52,5 @@ inTrace { print; next }
 
 END {
   for (each in repeat) printf "to repeat it: ./dev %s -Dtest=%s\n", command, each
-  if (failed) print "What each test printed is in target/surefire-reports, all that Maven said in target/test.log."
+  if (failed) print "What each test printed is in broker/target/surefire-reports, and the output of Maven is in target/test.log."
 }

@@ -1,0 +1,503 @@
+package io.dure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.dure.config.Scope;
+import io.dure.config.Setting;
+import io.dure.config.Settings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+/**
+ * What the manual names exists: commands with their options, settings, metrics, classes and files,
+ * and what its links lead to. A word counts as a name where it stands in backticks or in a block of
+ * code.
+ */
+class DocsTest {
+  /**
+   * Names of Kafka's server and programs, which its clients' library does not have; of systemd; and
+   * endings that no class has.
+   */
+  private static final Set<String> OTHERS =
+      Set.of(
+          "authorizer.class.name",
+          "offset.lag.max",
+          "replication.factor",
+          "--bootstrap-controller",
+          "--entity-default",
+          "ExecStart",
+          "LimitNOFILE",
+          "Impl",
+          "Manager",
+          "Util");
+
+  private static final Pattern FENCED = Pattern.compile("(?ms)^```.*?^```");
+  private static final Pattern SPAN = Pattern.compile("`([^`]+)`");
+  private static final Pattern COMMAND = Pattern.compile("\\./(?:dure|dev)(?: (?!#)[^\\s`]+)*");
+  private static final Pattern SETTING =
+      Pattern.compile("([a-z][a-z0-9-]*(?:\\.[a-z0-9-]+)+)(?:=.*)?");
+  private static final Pattern FILE_NAME =
+      Pattern.compile(".*\\.(?:log|md|properties|json|yml|txt|sh|java|new|swap)");
+  private static final Pattern METRIC = Pattern.compile("\\bdure_[a-z0-9_]*[a-z0-9]\\b");
+  private static final Pattern CLASS =
+      Pattern.compile("((?:[a-z][a-z0-9]*\\.)*[A-Z]\\w*[a-z]\\w*(?:\\.\\w+)*)(?:\\(.*\\))?");
+  private static final Pattern PATH =
+      Pattern.compile("((?:src|broker(?!/target)|checks|docs|packaging|scripts|\\.ci)/[\\w./-]*)");
+  private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)");
+  private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.*)$");
+  private static final Pattern PACKAGE = Pattern.compile("\\Apackage ([\\w.]+);");
+  private static final Pattern TYPE =
+      Pattern.compile(
+          "(?m)^(?! *(?:\\*|//))[^\"\\n]*?\\b(?:class|interface|enum|record) ([A-Z]\\w*)");
+
+  /** The root of the repository. Paths in this test are relative to it. */
+  private static final Path ROOT = Path.of("..");
+
+  /** The product's sources: settings, metrics and the broker's options are quoted there. */
+  private static final String MAIN = text(files("broker/src/main/java", ".java"));
+
+  private static final String DEV = text(List.of(Path.of("dev")));
+
+  /** What {@code ./dev} runs, by which its options are known. */
+  private static final String TOOLS =
+      DEV
+          + text(files("scripts", ""))
+          + text(files("checks", ""))
+          + text(files("broker/src/test/java/io/dure/sim", ".java"));
+
+  private static final String MAIN_AND_TOOLS = MAIN + TOOLS;
+
+  /** The text that declares each class, by its full name; nested ones by that of their file. */
+  private static final Map<String, String> CLASSES = classes();
+
+  /** Settings and APIs. */
+  private static final Set<String> DECLARED = declared();
+
+  private static final CommandLine DURE = dure();
+
+  /** One name, where it stands. */
+  private record Word(Path page, int line, String text) {
+    String isNo(String what) {
+      return has(text + " is no " + what);
+    }
+
+    String has(String problem) {
+      return "%s:%d: %s".formatted(page, line, problem);
+    }
+  }
+
+  private record Page(Path path, String text) {
+    /** What the groups of a pattern match, with the line of each. */
+    private List<Word> find(Pattern pattern, String in, Function<MatchResult, String> word) {
+      return pattern
+          .matcher(in)
+          .results()
+          .map(found -> new Word(path, lineOf(found.start()), word.apply(found)))
+          .toList();
+    }
+
+    private int lineOf(int at) {
+      return 1 + (int) text.substring(0, at).chars().filter(c -> c == '\n').count();
+    }
+
+    /** Without its blocks of code; everything else stays in its place. */
+    private String prose() {
+      return FENCED.matcher(text).replaceAll(block -> block.group().replaceAll("[^\\n]", " "));
+    }
+
+    List<Word> spans() {
+      return find(SPAN, prose(), found -> found.group(1).replaceAll("\\s+", " "));
+    }
+
+    /** The words in backticks that look like this, without what stands around group 1. */
+    List<Word> spans(Pattern like) {
+      List<Word> found = new ArrayList<>();
+      for (Word span : spans()) {
+        var matcher = like.matcher(span.text());
+        if (matcher.matches()) {
+          found.add(new Word(path, span.line(), matcher.group(1)));
+        }
+      }
+      return found;
+    }
+
+    /**
+     * Commands in the text, and those of a table of commands: there the first cell has a command
+     * without {@code ./dure}, and the others have its options.
+     */
+    List<Word> commands() {
+      List<Word> found = new ArrayList<>(find(COMMAND, text, MatchResult::group));
+      boolean ofCommands = false;
+      String[] lines = prose().split("\n", -1);
+      for (int i = 0; i < lines.length; i++) {
+        if (!lines[i].startsWith("|")) {
+          ofCommands = false;
+        } else if (lines[i].startsWith("| command |")) {
+          ofCommands = true;
+        } else if (ofCommands) {
+          List<String> cells = SPAN.matcher(lines[i]).results().map(m -> m.group(1)).toList();
+          if (!cells.isEmpty() && !cells.getFirst().startsWith("./")) {
+            String options =
+                cells.stream()
+                    .skip(1)
+                    .filter(c -> c.startsWith("-"))
+                    .collect(Collectors.joining(" "));
+            found.add(new Word(path, i + 1, "./dure " + cells.getFirst() + " " + options));
+          }
+        }
+      }
+      return found;
+    }
+  }
+
+  @Test
+  void commandsExist() {
+    assertNone(DocsTest::wrongCommands);
+  }
+
+  @Test
+  void settingsExist() {
+    assertNone(DocsTest::wrongSettings);
+  }
+
+  @Test
+  void metricsExist() {
+    assertNone(DocsTest::wrongMetrics);
+  }
+
+  @Test
+  void classesExist() {
+    assertNone(DocsTest::wrongClasses);
+  }
+
+  @Test
+  void filesAndLinksExist() {
+    assertNone(DocsTest::wrongFiles);
+    assertNone(DocsTest::wrongLinks);
+  }
+
+  @Test
+  void misspeltNamesAreFound() {
+    var page =
+        new Page(
+            Path.of("README.md"),
+            """
+            # A page
+            `./dure topic crate orders`, `./dure status --internals` and `./dev tset`
+            ```
+            ./dure start --lissen 127.0.0.1:9092   # a comment
+            ./dev test -Dtest=NoSuchTest
+            ```
+            | command | options |
+            |---|---|
+            | `topic create NAME` | `-p`, `--partition N` |
+
+            `--dry-runs`, `retention.mss=1`, `dure_redy`, `PartitionLogs`, `log.DureCommand`, `Check.thatt`
+            `src/main/jav`, [a](#another-page), [b](docs/nothing.md), [c](#a-page)
+            """);
+
+    assertThat(wrongCommands(page))
+        .containsExactly(
+            "README.md:2: crate is no command: ./dure topic crate orders",
+            "README.md:2: --internals is no option: ./dure status --internals",
+            "README.md:2: tset is no command: ./dev tset",
+            "README.md:4: --lissen is no option: ./dure start --lissen 127.0.0.1:9092",
+            "README.md:5: NoSuchTest is no test: ./dev test -Dtest=NoSuchTest",
+            "README.md:9: --partition is no option: ./dure topic create NAME -p --partition N",
+            "README.md:11: --dry-runs is no option");
+    assertThat(wrongSettings(page)).containsExactly("README.md:11: retention.mss is no setting");
+    assertThat(wrongMetrics(page)).containsExactly("README.md:11: dure_redy is no metric");
+    assertThat(wrongClasses(page))
+        .containsExactly(
+            "README.md:11: PartitionLogs is no class",
+            "README.md:11: log.DureCommand is no class",
+            "README.md:11: Check.thatt is no class");
+    assertThat(wrongFiles(page)).containsExactly("README.md:12: src/main/jav is no file");
+    assertThat(wrongLinks(page))
+        .containsExactly(
+            "README.md:12: #another-page is no link to a heading",
+            "README.md:12: docs/nothing.md is no link to a file");
+  }
+
+  private static void assertNone(Function<Page, List<String>> wrong) {
+    Stream<Path> top =
+        Stream.of("README.md", "README.ko.md", "CONTRIBUTING.md", "ARCHITECTURE.md").map(Path::of);
+    List<String> found =
+        Stream.concat(top, files("docs", ".md").stream())
+            .map(path -> new Page(path, text(List.of(path))))
+            .flatMap(page -> wrong.apply(page).stream())
+            .toList();
+    assertThat(found).isEmpty();
+  }
+
+  // ---- commands ----
+
+  private static List<String> wrongCommands(Page page) {
+    List<String> wrong = new ArrayList<>();
+    for (Word command : page.commands()) {
+      List<String> words =
+          List.of(command.text().replace("\\|", "|").replaceAll("[\\[\\]]", "").trim().split(" +"));
+      List<String> after = words.subList(1, words.size());
+      (words.getFirst().equals("./dev") ? wrongInDev(after) : wrongInDure(after))
+          .ifPresent(problem -> wrong.add(command.has(problem + ": " + command.text().trim())));
+    }
+    for (Word option : page.spans(Pattern.compile("(--?[a-zA-Z][\\w-]*)(?:[ =].*)?"))) {
+      if (!isOptionOfAny(DURE, option.text()) && !isWord(option.text(), MAIN_AND_TOOLS)) {
+        wrong.add(option.isNo("option"));
+      }
+    }
+    return wrong;
+  }
+
+  private static Optional<String> wrongInDure(List<String> words) {
+    CommandLine at = DURE;
+    for (String word : words) {
+      if (word.matches("--?[a-zA-Z].*")) {
+        String option = word.replaceFirst("=.*", "");
+        // Two commands belong to the broker's program, and picocli knows no more than their names.
+        boolean known =
+            at.getCommandSpec().options().isEmpty()
+                ? MAIN.contains('"' + option + '"')
+                : at.getCommandSpec().findOption(option) != null;
+        if (!known) {
+          return Optional.of(option + " is no option");
+        }
+      } else if (!at.getSubcommands().isEmpty()) {
+        if (!word.matches("[a-z|-]+")) {
+          return Optional.empty();
+        }
+        for (String each : word.split("\\|")) {
+          if (!at.getSubcommands().containsKey(each)) {
+            return Optional.of(each + " is no command");
+          }
+        }
+        at = at.getSubcommands().get(word.replaceFirst("\\|.*", ""));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<String> wrongInDev(List<String> words) {
+    for (String word : words) {
+      if (word.equals(words.getFirst()) && word.matches("[a-z-]+")) {
+        if (!Pattern.compile("(?m)^  (?:\\S+ \\| )*" + word + "(?: \\| \\S+)*\\)")
+            .matcher(DEV)
+            .find()) {
+          return Optional.of(word + " is no command");
+        }
+      } else if (word.startsWith("-Dtest=")) {
+        String test = word.replaceFirst("-Dtest=([\\w.]*).*", "$1");
+        if (!isClass(test)) {
+          return Optional.of(test + " is no test");
+        }
+      } else if (word.startsWith("--") && !isWord(word.replaceFirst("=.*", ""), TOOLS)) {
+        return Optional.of(word + " is no option");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isOptionOfAny(CommandLine command, String option) {
+    return command.getCommandSpec().findOption(option) != null
+        || command.getSubcommands().values().stream().anyMatch(each -> isOptionOfAny(each, option));
+  }
+
+  private static boolean isWord(String word, String text) {
+    // The pattern begins with the word, so that the search skips through megabytes of sources.
+    Matcher found = Pattern.compile(Pattern.quote(word) + "(?![\\w-])").matcher(text);
+    return OTHERS.contains(word)
+        || found.results().anyMatch(each -> each.start() == 0 || !isInWord(text, each.start() - 1));
+  }
+
+  private static boolean isInWord(String text, int index) {
+    char c = text.charAt(index);
+    return Character.isLetterOrDigit(c) || c == '_' || c == '-';
+  }
+
+  private static CommandLine dure() {
+    try {
+      var line = Class.forName("io.dure.cli.DureCommand").getDeclaredMethod("line", String[].class);
+      line.setAccessible(true);
+      return (CommandLine) line.invoke(null, (Object) new String[0]);
+    } catch (ReflectiveOperationException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  // ---- settings and metrics ----
+
+  /** Settings are quoted where they are declared; packages and files have dots, too. */
+  private static List<String> wrongSettings(Page page) {
+    return page.spans(SETTING).stream()
+        .filter(word -> !FILE_NAME.matcher(word.text()).matches())
+        .filter(word -> !MAIN_AND_TOOLS.contains('"' + word.text() + '"'))
+        .filter(word -> !DECLARED.contains(word.text()) && !isPackage(word.text()))
+        .map(word -> word.isNo("setting"))
+        .toList();
+  }
+
+  private static boolean isPackage(String word) {
+    return MAIN.contains("import " + word + ".")
+        || CLASSES.keySet().stream()
+            .anyMatch(name -> ("io.dure." + name).contains("." + word + "."));
+  }
+
+  private static Set<String> declared() {
+    Set<String> names = new HashSet<>(OTHERS);
+    Stream.of(
+            Settings.of(Scope.BROKER),
+            Settings.of(Scope.TOPIC),
+            Settings.of(Scope.GROUP),
+            Settings.of(Scope.CLIENT_METRICS))
+        .flatMap(Collection::stream)
+        .map(Setting::key)
+        .forEach(names::add);
+    names.addAll(ProducerConfig.configNames());
+    names.addAll(ConsumerConfig.configNames());
+    names.addAll(AdminClientConfig.configNames());
+    Arrays.stream(ApiKeys.values()).map(api -> api.name).forEach(names::add);
+    return names;
+  }
+
+  /** Prometheus adds an ending to the names of counters. */
+  private static List<String> wrongMetrics(Page page) {
+    return page.find(METRIC, page.text(), MatchResult::group).stream()
+        .filter(word -> !MAIN.contains('"' + word.text() + '"'))
+        .filter(word -> !MAIN.contains('"' + word.text().replaceFirst("_total$", "") + '"'))
+        .map(word -> word.isNo("metric"))
+        .toList();
+  }
+
+  // ---- classes ----
+
+  private static List<String> wrongClasses(Page page) {
+    return page.spans(CLASS).stream()
+        .filter(word -> !FILE_NAME.matcher(word.text()).matches())
+        .filter(word -> !word.text().matches("(?:java|jdk|org|com)\\..*"))
+        .filter(word -> !DECLARED.contains(word.text()) && !MAIN.contains('"' + word.text() + '"'))
+        .filter(word -> !isClass(word.text()) && !isMember(word.text()))
+        .map(word -> word.isNo("class"))
+        .toList();
+  }
+
+  /** With as much of its package as is written. */
+  private static boolean isClass(String name) {
+    return CLASSES.keySet().stream().anyMatch(full -> ("." + full).endsWith("." + name));
+  }
+
+  private static boolean isMember(String name) {
+    int dot = name.lastIndexOf('.');
+    return dot > 0
+        && CLASSES.entrySet().stream()
+            .filter(each -> ("." + each.getKey()).endsWith("." + name.substring(0, dot)))
+            .anyMatch(each -> isWord(name.substring(dot + 1), each.getValue()));
+  }
+
+  private static Map<String, String> classes() {
+    Map<String, String> classes = new LinkedHashMap<>();
+    for (String root : List.of("broker/src", "checks")) {
+      for (Path file : files(root, ".java")) {
+        String text = text(List.of(file));
+        String top = file.getFileName().toString().replace(".java", "");
+        String in = PACKAGE.matcher(text).results().findFirst().map(m -> m.group(1)).orElse("");
+        TYPE.matcher(text)
+            .results()
+            .map(found -> found.group(1))
+            .forEach(
+                name -> classes.put(in + "." + (name.equals(top) ? top : top + "." + name), text));
+      }
+    }
+    return classes;
+  }
+
+  // ---- files and links ----
+
+  private static List<String> wrongFiles(Page page) {
+    return page.spans(PATH).stream()
+        .filter(word -> !Files.exists(ROOT.resolve(word.text())))
+        .map(word -> word.isNo("file"))
+        .toList();
+  }
+
+  private static List<String> wrongLinks(Page page) {
+    List<String> wrong = new ArrayList<>();
+    for (Word link : page.find(LINK, page.prose(), found -> found.group(1))) {
+      String[] parts = link.text().split("#", 2);
+      Path target = parts[0].isEmpty() ? page.path() : page.path().resolveSibling(parts[0]);
+      if (link.text().matches("[a-z]+:.*")) {
+        continue; // elsewhere on the web
+      }
+      if (!parts[0].isEmpty() && !Files.exists(ROOT.resolve(target))) {
+        wrong.add(link.isNo("link to a file"));
+      } else if (parts.length == 2) {
+        String text = parts[0].isEmpty() ? page.text() : text(List.of(target));
+        if (HEADING.matcher(text).results().noneMatch(h -> anchor(h.group(1)).equals(parts[1]))) {
+          wrong.add(link.isNo("link to a heading"));
+        }
+      }
+    }
+    return wrong;
+  }
+
+  /** As GitHub makes it of a heading. */
+  private static String anchor(String heading) {
+    return heading
+        .toLowerCase(Locale.ROOT)
+        .replaceAll("[^\\p{L}\\p{N} _-]", "")
+        .trim()
+        .replace(' ', '-');
+  }
+
+  // ---- files as text ----
+
+  private static List<Path> files(String root, String ending) {
+    try (Stream<Path> files = Files.walk(ROOT.resolve(root))) {
+      return files
+          .filter(Files::isRegularFile)
+          .map(ROOT::relativize)
+          .filter(file -> file.toString().endsWith(ending))
+          .filter(file -> !file.toString().matches(".*/(target|node_modules)/.*"))
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String text(List<Path> files) {
+    var text = new StringBuilder();
+    for (Path file : files) {
+      try {
+        text.append(new String(Files.readAllBytes(ROOT.resolve(file)), StandardCharsets.UTF_8));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return text.toString();
+  }
+}

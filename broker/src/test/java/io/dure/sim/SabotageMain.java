@@ -1,0 +1,294 @@
+package io.dure.sim;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.StringWriter;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/**
+ * Removes one safety rule at a time and checks that the simulator notices. Each {@code
+ * sabotage/*.patch} for the cores, and each in the folder of another {@link Level}, is applied to
+ * copies of the files that it changes. These are compiled, and run in place of the built classes
+ * seed by seed until an invariant is violated. Fails if a patch does not apply or no seed finds the
+ * violation: then the simulator does not test that rule any more. It also fails if that seed
+ * violates an invariant without the patch.
+ *
+ * <p>Above its diff a patch may name a seed to be tried first ({@code Seed: 17}), and system
+ * properties that make its fault likelier ({@code With: sim.memory=true}). If random schedules
+ * hardly ever reach its fault, it names a test with a schedule that does ({@code Test:
+ * io.dure.SomeTest#method}).
+ *
+ * <p>{@code [--seeds N] [--level cores|offsets|groups|txn|nodes] [--only PART-OF-A-NAME]}; the root
+ * of the module is {@code -Ddure.root}, or the current folder.
+ */
+public final class SabotageMain {
+  private static final int SEEDS = 20_000;
+  private static final int NODE_SEEDS = 1_000;
+  private static final int TXN_SEEDS = 8_000;
+  private static final String PATCHES = "src/test/sabotage";
+  private static final String PATCHED = "+++ b/";
+
+  /**
+   * The simulation that a patch is tested with. Patches for the cores are directly in {@code
+   * sabotage}.
+   */
+  private enum Level {
+    CORES("sabotage", "io.dure.sim.core.CoreSimulation"),
+    OFFSETS("offsets", "io.dure.broker.group.TxnOffsetsSimulation"),
+    GROUPS("groups", "io.dure.sim.group.GroupSimulation"),
+    COMPACTION("compaction", "io.dure.sim.compaction.CompactionSimulation"),
+    TXN("txn", "io.dure.sim.txn.TxnSimulation"),
+    NODES("nodes", "io.dure.sim.node.NodeSimulation");
+
+    private final String folder;
+    private final String entry;
+
+    Level(String folder, String entry) {
+      this.folder = folder;
+      this.entry = entry;
+    }
+
+    /** True if {@code name} is this level, or empty, which selects all levels. */
+    boolean isNamed(String name) {
+      return name.isEmpty() || name().equalsIgnoreCase(name);
+    }
+
+    static Level of(Path patch) {
+      return Stream.of(values())
+          .filter(level -> patch.getParent().endsWith(level.folder))
+          .findFirst()
+          .orElseThrow();
+    }
+  }
+
+  /** Something that throws if the classes of a loader violate a rule. */
+  private record Trial(String name, Run run) {
+    interface Run {
+      void in(ClassLoader loader) throws ReflectiveOperationException;
+    }
+
+    static Trial ofSeed(Level level, long seed) {
+      return new Trial(
+          "seed " + seed,
+          loader ->
+              loader.loadClass(level.entry).getMethod("check", long.class).invoke(null, seed));
+    }
+
+    /**
+     * @param test CLASS#METHOD of a test that needs no set-up, and the numbers that it takes
+     */
+    static Trial ofTest(String test) {
+      String[] parts = test.split("[# ]");
+      return new Trial(
+          "the test " + parts[1],
+          loader -> {
+            Constructor<?> make = loader.loadClass(parts[0]).getDeclaredConstructor();
+            Object[] numbers = Stream.of(parts).skip(2).map(Integer::valueOf).toArray();
+            Class<?>[] types = Collections.nCopies(numbers.length, int.class).toArray(Class[]::new);
+            Method method = make.getDeclaringClass().getDeclaredMethod(parts[1], types);
+            make.setAccessible(true);
+            method.setAccessible(true);
+            method.invoke(make.newInstance(), numbers);
+          });
+    }
+  }
+
+  private SabotageMain() {}
+
+  public static void main(String[] args) throws Exception {
+    System.exit(run(args, System.out));
+  }
+
+  static int run(String[] args, PrintStream out) throws Exception {
+    if (System.getProperty("dure.test.log") == null) {
+      System.setProperty("dure.test.log", "OFF"); // the nodes log every fault
+    }
+    int seeds = SEEDS;
+    String only = "";
+    String level = "";
+    for (int i = 0; i + 1 < args.length; i += 2) {
+      switch (args[i]) {
+        case "--seeds" -> seeds = Integer.parseInt(args[i + 1]);
+        case "--only" -> only = args[i + 1];
+        case "--level" -> level = args[i + 1];
+        default -> {
+          out.println(
+              "unknown option "
+                  + args[i]
+                  + "; known: --seeds N, --level LEVEL, --only PART-OF-A-NAME");
+          return 2;
+        }
+      }
+    }
+    Path root = Path.of(System.getProperty("dure.root", ".")).toAbsolutePath().normalize();
+    int missed = 0;
+    int run = 0;
+    for (Path patch : patches(root)) {
+      String name = root.resolve(PATCHES).relativize(patch).toString().replace(".patch", "");
+      if (name.contains(only) && Level.of(patch).isNamed(level)) {
+        long startedNs = System.nanoTime();
+        String verdict = sabotage(root, patch, seeds);
+        boolean caught = verdict.startsWith("caught");
+        double seconds = (System.nanoTime() - startedNs) / 1e9;
+        out.printf("%-52s %5.1f s  %s%n", name, seconds, verdict);
+        missed += caught ? 0 : 1;
+        run++;
+      }
+    }
+    out.printf("%d sabotages, %d not caught%n", run, missed);
+    return missed == 0 && run > 0 ? 0 : 1;
+  }
+
+  private static List<Path> patches(Path root) throws IOException {
+    try (Stream<Path> files = Files.walk(root.resolve(PATCHES))) {
+      return files.filter(f -> f.toString().endsWith(".patch")).sorted().toList();
+    }
+  }
+
+  private static String sabotage(Path root, Path patch, int seeds) throws Exception {
+    Path work = Files.createTempDirectory("dure-sabotage");
+    var before = (Properties) System.getProperties().clone();
+    try {
+      Level level = Level.of(patch);
+      List<Path> sources = copyPatched(root, work, patch);
+      String refused = apply(work, patch);
+      if (!refused.isEmpty()) {
+        return "DOES NOT APPLY: " + refused;
+      }
+      String errors = compile(work, sources);
+      if (!errors.isEmpty()) {
+        return "DOES NOT COMPILE: " + errors;
+      }
+      int most =
+          switch (level) {
+            case CORES -> seeds;
+            case TXN -> Math.min(seeds, TXN_SEEDS);
+            case OFFSETS, GROUPS, COMPACTION, NODES -> Math.min(seeds, NODE_SEEDS);
+          };
+      header(patch, "With: ")
+          .map(each -> each.split("="))
+          .forEach(each -> System.setProperty(each[0], each[1]));
+      Stream<Trial> tests = header(patch, "Test: ").map(Trial::ofTest);
+      Stream<Trial> random =
+          Stream.concat(
+                  header(patch, "Seed: ").map(Long::valueOf), LongStream.range(0, most).boxed())
+              .map(seed -> Trial.ofSeed(level, seed));
+      return verdict(work, Stream.concat(tests, random).toList())
+          .orElse("NOT CAUGHT in " + most + " seeds");
+    } finally {
+      System.setProperties(before);
+      delete(work);
+    }
+  }
+
+  private static Stream<String> header(Path patch, String key) throws IOException {
+    return Files.readAllLines(patch).stream()
+        .filter(line -> line.startsWith(key))
+        .map(line -> line.substring(key.length()).strip());
+  }
+
+  /** Empty if no trial violates anything. */
+  private static Optional<String> verdict(Path work, List<Trial> trials) throws Exception {
+    try (var patched = loader(List.of(work.resolve("classes")));
+        var whole = loader(List.of())) {
+      for (Trial trial : trials) {
+        Optional<String> found = violation(patched, trial);
+        if (found.isPresent()) {
+          return violation(whole, trial)
+              .map(also -> "FAILS WITHOUT THE PATCH, %s: %s".formatted(trial.name(), also))
+              .or(() -> Optional.of("caught by %s: %s".formatted(trial.name(), found.get())));
+        }
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** Copies the files that the patch changes, and returns the copies. */
+  private static List<Path> copyPatched(Path root, Path work, Path patch) throws IOException {
+    List<Path> copies = new ArrayList<>();
+    for (String line : Files.readAllLines(patch)) {
+      if (line.startsWith(PATCHED)) {
+        String name = line.substring(PATCHED.length()).strip();
+        Files.createDirectories(work.resolve(name).getParent());
+        copies.add(Files.copy(root.resolve(name), work.resolve(name)));
+      }
+    }
+    return copies;
+  }
+
+  /**
+   * Applies the patch. Returns the reason if it does not fit, else an empty text. The temporary
+   * folder is in no repository, so git patches plain files.
+   */
+  private static String apply(Path work, Path patch) throws Exception {
+    var git =
+        new ProcessBuilder("git", "apply", "--ignore-whitespace", patch.toString())
+            .directory(work.toFile())
+            .redirectErrorStream(true);
+    git.environment().put("GIT_CEILING_DIRECTORIES", work.getParent().toString());
+    Process process = git.start();
+    String said = new String(process.getInputStream().readAllBytes());
+    return process.waitFor() == 0 ? "" : said.lines().findFirst().orElse("git apply failed");
+  }
+
+  /** Compiles the patched files against the built classes. Returns the first error, if any. */
+  private static String compile(Path work, List<Path> sources) throws IOException {
+    var said = new StringWriter();
+    Path classes = Files.createDirectories(work.resolve("classes"));
+    var compiler = ToolProvider.getSystemJavaCompiler();
+    try (var files = compiler.getStandardFileManager(null, null, null)) {
+      List<String> options = List.of("-proc:none", "-nowarn", "-d", classes.toString());
+      var patched = files.getJavaFileObjectsFromPaths(sources);
+      boolean done = compiler.getTask(said, files, null, options, null, patched).call();
+      return done ? "" : said.toString().lines().findFirst().orElse("no reason given");
+    }
+  }
+
+  /** Loads all classes anew, as they read system properties once. */
+  private static URLClassLoader loader(List<Path> first) throws IOException {
+    List<Path> all = new ArrayList<>(first);
+    Stream.of(System.getProperty("java.class.path").split(":")).map(Path::of).forEach(all::add);
+    List<URL> where = new ArrayList<>();
+    for (Path each : all) {
+      where.add(each.toUri().toURL());
+    }
+    return new URLClassLoader(where.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+  }
+
+  private static Optional<String> violation(ClassLoader loader, Trial trial)
+      throws ReflectiveOperationException {
+    try {
+      trial.run().in(loader);
+      return Optional.empty();
+    } catch (InvocationTargetException e) {
+      Throwable why = e.getCause();
+      if (!(why instanceof RuntimeException || why instanceof AssertionError)) {
+        throw e;
+      }
+      return why.toString().replace(Violation.class.getName() + ": ", "").lines().findFirst();
+    }
+  }
+
+  private static void delete(Path folder) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}
