@@ -105,8 +105,10 @@ readonly COMMON_FLAGS=(-XX:+UseSerialGC -XX:+UseCompactObjectHeaders -XX:-UsePer
 # A broker keeps its records in the page cache, not on the heap. Its time goes to the kernel, its code is wide and runs little of each:
 # with the JVM's own 325 bytes, inlining makes the compiler work for seconds on what it then hardly needs (docs/performance.md).
 # Its objects last for a request or for good: the JVM would copy the latter in 15 collections, 10 ms each time.
+# The last two flags shorten a start: the JVM neither compiles at once all that the training run used, nor generates a class for each
+# field that io.dure.codec reads by reflection.
 readonly BROKER_FLAGS=("${COMMON_FLAGS[@]}" -Xss512k -XX:FreqInlineSize=100 -XX:MaxTenuringThreshold=1
-  -XX:+ExitOnOutOfMemoryError)
+  -XX:+ExitOnOutOfMemoryError -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -Djdk.reflect.useNativeAccessorOnly=true)
 # A command is over in a quarter of a second, of which it would spend a tenth on getting its memory in small pages.
 # Nor is there time to compile all that was worth it in the training run.
 readonly COMMAND_FLAGS=("${COMMON_FLAGS[@]}" -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages
