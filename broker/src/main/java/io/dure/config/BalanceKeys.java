@@ -23,7 +23,8 @@ public final class BalanceKeys {
   public static final Setting<Long> BALANCE_GRACE_MS =
       KEYS.broker("balance.grace.ms", int64(1_000).in("ms"), 600_000)
           .with(CLUSTER_WIDE)
-          .text("How long a broker may be dead before its copies are made anew on others.");
+          .text(
+              "How long a broker may be offline before its replicas are recreated on other brokers.");
   public static final Setting<Integer> BALANCE_MOVES =
       KEYS.broker("balance.moves.per.broker", int32(1, 1_000), 4)
           .with(CLUSTER_WIDE)

@@ -69,7 +69,7 @@ public final class SaslKeys {
       }
     }
     if (mechanisms.isEmpty()) {
-      throw new InvalidValue("nobody could log in");
+      throw new InvalidValue("at least one mechanism is required");
     }
     return mechanisms;
   }

@@ -26,9 +26,7 @@ public final class SecurityKeys {
   public static final Setting<Boolean> SECURE =
       KEYS.node("secure", BOOLEAN, "false")
           .text(
-              "Whether this node makes a secure cluster (--secure): with a certificate"
-                  + " authority of its own, logins and access lists. A node that is secure stays"
-                  + " so.");
+              "Creates a secure cluster (--secure) with its own CA, logins and ACLs. A secure node stays secure.");
   public static final Setting<String> JOIN_TOKEN =
       KEYS.node("join.token", PASSWORD)
           .text(
@@ -43,18 +41,15 @@ public final class SecurityKeys {
   public static final Setting<Boolean> AUTHORIZER =
       KEYS.node("authorizer.class.name", onlyClass(STANDARD_AUTHORIZER))
           .text(
-              "With Kafka's authorizer clients may do what access lists (ACLs) allow. Not"
-                  + " given, everybody may do everything. To be the same on every node.");
+              "Enables ACLs. Without an authorizer, all clients have all permissions. Must be the same on every node.");
   public static final Setting<Set<String>> SUPER_USERS =
       KEYS.node("super.users", PRINCIPALS)
           .text(
-              "Who may do everything, whatever the access lists say. To be the same on every"
-                  + " node.");
+              "The principals that have all permissions, regardless of ACLs. Must be the same on every node.");
   public static final Setting<Boolean> ALLOW_EVERYONE =
       KEYS.node("allow.everyone.if.no.acl.found", BOOLEAN, "false")
           .text(
-              "Whether everybody may use what no access list covers. To be the same on every"
-                  + " node.");
+              "Allows all users to access resources that have no ACL. Must be the same on every node.");
 
   private SecurityKeys() {}
 

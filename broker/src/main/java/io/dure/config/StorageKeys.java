@@ -53,8 +53,7 @@ public final class StorageKeys {
   public static final Setting<Long> SCRUB_INTERVAL_MS =
       KEYS.node("log.scrub.interval.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 604_800_000)
           .text(
-              "Within so long a node reads again all that it stores, and soon after a start"
-                  + " what it found there, to find and mend what its disk has damaged; 0: never.");
+              "The interval in which a node verifies all stored data and repairs damage. Existing data is also verified soon after a start. 0 disables it.");
   public static final Setting<Long> UNCLEAN_RESTART_WAIT_MS =
       KEYS.node("unclean.restart.wait.ms", int64(0, Long.MAX_VALUE / 2).in("ms"), 30_000)
           .text(

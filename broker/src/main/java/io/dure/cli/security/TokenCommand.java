@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code dure token}: prints a join token. It is made here from the data folder of a node on this
- * machine, which need not run, or else by a broker for whoever may change the cluster. Only the
+ * machine, which need not run, or else by a broker for a user with ALTER on the cluster. Only the
  * token goes to standard output, so that a script can take it from there.
  */
 @Command(
