@@ -182,6 +182,22 @@ class BrokerLivenessTest {
   }
 
   @Test
+  void processReplacedByLateRequestIsRegisteredAgainIfItKeepsAsking() {
+    UUID running = cluster.processes.get(node(2));
+    UUID ended = new UUID(9, 9);
+    cluster.gone(2);
+    cluster.registerAs(2, ended);
+    cluster.registerAs(2, running);
+    assertThat(cluster.image.broker(node(2)).orElseThrow().process()).isEqualTo(ended);
+
+    cluster.pass(1_000, 3);
+    cluster.registerAs(2, running);
+
+    assertThat(cluster.image.broker(node(2)).orElseThrow().process()).isEqualTo(running);
+    assertThat(cluster.image.isLive(node(2))).isTrue();
+  }
+
+  @Test
   void signsOfLifeOfAnotherProcessDoNotCount() {
     for (int i = 0; i < 30; i++) {
       cluster.nowMs += 50;
