@@ -3,10 +3,14 @@ package io.dure.runtime.metadata;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.base.NodeId;
+import io.dure.base.PartitionId;
+import io.dure.replication.ReplicaMessage;
+import io.dure.runtime.peer.PeerMessage;
 import io.dure.runtime.storage.PartitionFolders;
 import io.dure.sim.SimClient;
 import io.dure.sim.SimCluster;
 import io.dure.sim.SimDisk;
+import io.dure.sim.SimNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,5 +84,37 @@ class CorruptMetadataLogTest {
     assertThat(cluster.node(DAMAGED).metadataHost().isIncomplete()).isTrue();
     cluster.start(ABSENT);
     client.awaitServing();
+  }
+
+  /** Recovery reads a damaged segment from its base, which is before the start of the log. */
+  @Test
+  void lowerHighWatermarkOfLeaderDoesNotLowerThatOfRecoveredVoter() {
+    client.awaitServing();
+    for (int i = 0; cluster.node(LAGGING).metadataHost().log().startOffset() == 0; i++) {
+      client.createTopic("t" + i, 1, 2);
+    }
+    long sizeBytes = cluster.node(LAGGING).metadataHost().log().sizeBytes();
+    cluster.stop(LAGGING);
+    cluster.disk(LAGGING).cutShort(SEGMENT, sizeBytes - 1);
+    cluster.runForMs(5_000);
+    MetadataHost leader = client.controller().metadataHost();
+    NodeId leaderId = client.controller() == cluster.node(ABSENT) ? ABSENT : DAMAGED;
+    SimNode voter = cluster.start(LAGGING);
+    cluster.lose(PeerMessage.Replication.class::isInstance);
+    cluster.runForMs(100);
+    MetadataHost recovered = voter.node().metadataHost();
+    long before = recovered.highWatermark();
+
+    deliver(leaderId, voter, new ReplicaMessage.Begin(leader.ledEpoch(), leader.log().history()));
+    deliver(leaderId, voter, new ReplicaMessage.CommitAdvanced(leader.ledEpoch(), before - 1));
+
+    assertThat(recovered.quorum().replica().highWatermark()).isEqualTo(before - 1);
+    assertThat(recovered.highWatermark()).isEqualTo(before);
+  }
+
+  private void deliver(NodeId from, SimNode to, ReplicaMessage message) {
+    var replication = new PeerMessage.Replication(PartitionId.METADATA, message);
+    to.loop().execute(() -> to.node().onPeerMessage(from, replication));
+    cluster.runForMs(50);
   }
 }
