@@ -75,6 +75,12 @@
       <version>${jspecify.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.dure</groupId>
+      <artifactId>dure-test</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -86,6 +86,11 @@ maven() {
     mvn -B -f "$1/pom.xml" "${@:2}"
 }
 
+# maven_broker [ARGS…]: runs Maven on the broker and on dure-test, which the broker's tests use.
+maven_broker() {
+  maven "$ROOT" -pl dure-test,broker "$@"
+}
+
 # is_current FILE MODULE [PATH…]: whether FILE is newer than the module's main sources, its poms and the PATHs.
 is_current() {
   [[ -f "$1" && -z "$(find "$ROOT/$2/src/main" "$ROOT/$2/pom.xml" "$ROOT/pom.xml" "${@:3}" -newer "$1" -print -quit)" ]]
@@ -138,7 +143,7 @@ build_app() {
     tell_progress "$ROOT/target/build.log" "$started" "$BASHPID" &
     teller=$!
     if ! is_current "$ROOT/broker/target/dure.jar" broker \
-      && ! maven "$ROOT/broker" -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
+      && ! maven_broker -Dquick -Dmaven.test.skip=true package > "$ROOT/target/build.log" 2>&1; then
       stop_telling "$teller"
       printf 'the build failed; its log, %s, ends with:\n' "$ROOT/target/build.log" >&2
       tail -n 40 "$ROOT/target/build.log" >&2

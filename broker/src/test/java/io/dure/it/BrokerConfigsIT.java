@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.dure.net.tls.CertificateAuthority;
 import io.dure.net.tls.ClientContext;
+import io.dure.test.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;

@@ -1,30 +1,26 @@
 package io.dure.it;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.dure.test.BrokerCommand;
+import io.dure.test.BrokerProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 
-/** A broker in a process of its own. Not thread-safe. */
+/** A broker of the build under test, across the runs of its process. Not thread-safe. */
 public final class BrokerFork {
-  private static final int READY_WITHIN_S = 120;
+  private static final Duration READY_WITHIN = Duration.ofSeconds(120);
+  private static final Duration STOPPED_WITHIN = Duration.ofSeconds(10);
 
-  private final List<String> command;
+  private final BrokerCommand command;
   private final Path log;
   private List<String> wrapper = List.of();
-  private Process process;
-  private CompletableFuture<String> ready = new CompletableFuture<>();
+  private BrokerProcess process;
 
-  private BrokerFork(List<String> command, Path log, Process process) {
+  private BrokerFork(BrokerCommand command, Path log) {
     this.command = command;
     this.log = log;
-    this.process = process;
+    this.process = BrokerProcess.start(command, log);
   }
 
   public static BrokerFork start(int node, int port, Path folder, List<String> membership) {
@@ -41,82 +37,38 @@ public final class BrokerFork {
   /** As above, with flags of the JVM. */
   static BrokerFork start(
       List<String> flags, String name, int port, Path folder, List<String> arguments) {
-    List<String> command = new ArrayList<>(Launcher.broker());
-    command.addAll(1, flags);
-    command.addAll(List.of("--listen", "127.0.0.1:" + port));
-    command.addAll(List.of("--data", folder.resolve(name).toString()));
-    command.addAll(List.of("--console", "off"));
-    command.addAll(arguments);
-    Path log = folder.resolve(name + ".log");
-    var fork = new BrokerFork(List.copyOf(command), log, launch(command, log));
-    fork.watch();
-    return fork;
-  }
-
-  private static Process launch(List<String> command, Path log) {
-    try {
-      return new ProcessBuilder(command)
-          .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-          .start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void watch() {
-    CompletableFuture<String> of = ready;
-    BufferedReader lines = process.inputReader();
-    // Reading a pipe blocks the carrier thread of a virtual thread, and there are few of these.
-    Thread.ofPlatform()
-        .daemon()
-        .start(() -> {
-          lines.lines().filter(line -> line.startsWith("ready ")).forEach(of::complete);
-          of.completeExceptionally(new AssertionError("the broker ended: " + lastWords()));
-        });
+    List<String> program = new ArrayList<>(Launcher.broker());
+    program.addAll(1, flags);
+    BrokerCommand command = BrokerCommand.of(program, "127.0.0.1:" + port, folder.resolve(name));
+    return new BrokerFork(command.withArguments(arguments), folder.resolve(name + ".log"));
   }
 
   public void awaitReady() {
-    try {
-      ready.get(READY_WITHIN_S, TimeUnit.SECONDS);
-    } catch (Exception e) {
-      throw new AssertionError("not ready: " + lastWords(), e);
-    }
+    process.awaitReady(READY_WITHIN);
   }
 
   /** Waits until the broker serves clients or ends; returns whether it serves. */
-  boolean serves() throws Exception {
-    try {
-      ready.get(READY_WITHIN_S, TimeUnit.SECONDS);
-      return true;
-    } catch (ExecutionException ended) {
-      return false;
-    }
+  boolean serves() {
+    return process.awaitReadyOrExit(READY_WITHIN).isPresent();
   }
 
   /** Returns the node id that the broker reports. */
   int number() {
-    awaitReady();
-    return Integer.parseInt(ready.join().replaceFirst(".*node=(\\d+) .*", "$1"));
+    return Integer.parseInt(
+        process.awaitReady(READY_WITHIN).replaceFirst(".*node=(\\d+) .*", "$1"));
   }
 
   /** Returns the address of the broker's console, if it was started with one. */
   public String console() {
-    awaitReady();
-    return "http://" + ready.join().replaceFirst(".*console=", "");
+    return "http://" + process.awaitReady(READY_WITHIN).replaceFirst(".*console=", "");
   }
 
-  /** Sends SIGSTOP: the process keeps its connections, but sends nothing. */
-  public void freeze() throws IOException, InterruptedException {
-    signal("STOP");
+  public void freeze() {
+    process.freeze();
   }
 
-  /** Sends SIGCONT: the process continues without knowing that it was frozen. */
-  void wake() throws IOException, InterruptedException {
-    signal("CONT");
-  }
-
-  private void signal(String name) throws IOException, InterruptedException {
-    new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();
+  void wake() {
+    process.thaw();
   }
 
   boolean isAlive() {
@@ -124,27 +76,18 @@ public final class BrokerFork {
   }
 
   public String lastWords() {
-    try {
-      List<String> lines = Files.readAllLines(log);
-      return String.join("\n", lines.subList(Math.max(0, lines.size() - 30), lines.size()));
-    } catch (IOException e) {
-      return "no log";
-    }
+    return process.logTail();
   }
 
-  public void kill() throws InterruptedException {
-    process
-        .toHandle()
-        .destroyForcibly(); // Process.destroyForcibly would close the stream that is being read
-    process.waitFor();
+  public void kill() {
+    process.kill();
   }
 
   /** Waits until the process ends by itself; returns the exit status. */
-  int awaitEnd() throws InterruptedException {
-    if (!process.waitFor(READY_WITHIN_S, TimeUnit.SECONDS)) {
-      throw new AssertionError("it does not end: " + lastWords());
-    }
-    return process.exitValue();
+  int awaitEnd() {
+    return process
+        .awaitExitOrKill(READY_WITHIN)
+        .orElseThrow(() -> new AssertionError("it does not end: " + lastWords()));
   }
 
   public void restart() {
@@ -163,21 +106,11 @@ public final class BrokerFork {
    * @param arguments for this run only; they take precedence
    */
   void restart(List<String> arguments) {
-    List<String> all = new ArrayList<>(wrapper);
-    all.addAll(command);
-    all.addAll(arguments);
-    ready = new CompletableFuture<>();
-    process = launch(all, log);
-    watch();
+    process = BrokerProcess.start(command.withWrapper(wrapper).withArguments(arguments), log);
   }
 
   /** Stops the process with SIGTERM; returns the exit status, -1 if it had to be killed. */
-  public int stop() throws InterruptedException {
-    process.toHandle().destroy();
-    if (!process.waitFor(10, TimeUnit.SECONDS)) {
-      kill();
-      return -1;
-    }
-    return process.exitValue();
+  public int stop() {
+    return process.stop(STOPPED_WITHIN).orElse(-1);
   }
 }

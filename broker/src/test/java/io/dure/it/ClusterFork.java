@@ -1,5 +1,6 @@
 package io.dure.it;
 
+import io.dure.test.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,12 +117,6 @@ public final class ClusterFork implements AutoCloseable {
 
   @Override
   public void close() {
-    for (BrokerFork broker : brokers) {
-      try {
-        broker.kill();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
+    brokers.forEach(BrokerFork::kill);
   }
 }

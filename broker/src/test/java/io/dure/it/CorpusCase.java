@@ -1,5 +1,6 @@
 package io.dure.it;
 
+import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

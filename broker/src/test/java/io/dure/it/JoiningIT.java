@@ -2,6 +2,7 @@ package io.dure.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.dure.test.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

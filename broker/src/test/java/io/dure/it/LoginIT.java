@@ -7,6 +7,7 @@ import io.dure.cli.client.DureAdmin;
 import io.dure.net.login.TokenIssuer;
 import io.dure.net.tls.CertificateAuthority;
 import io.dure.rpc.AdminRequest.DescribeBalance;
+import io.dure.test.FreePorts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

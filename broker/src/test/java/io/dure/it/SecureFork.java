@@ -3,6 +3,7 @@ package io.dure.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.dure.it.DureProcess.Said;
+import io.dure.test.FreePorts;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

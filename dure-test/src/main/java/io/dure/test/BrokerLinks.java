@@ -1,8 +1,10 @@
 package io.dure.test;
 
+import io.dure.test.HeldLinks.Direction;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,16 +18,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * TCP relays before the brokers, on the addresses that these tell to clients and to each other.
- * Links between two brokers can be cut, and requests of clients fail. Any thread.
+ * Links between two brokers can be cut or held, and requests of clients can fail. Any thread.
  */
-final class BrokerLinks implements AutoCloseable {
+public final class BrokerLinks implements AutoCloseable {
   /** The API key of the first request between two brokers; Kafka uses none so large. */
   private static final int PEER_HELLO = 10_000;
 
   /** Bytes before the sender's id in that request: key, version, number, version of the hello. */
   private static final int BEFORE_SENDER = 2 + 2 + 4 + 2;
 
-  private static final int CLIENT = 0;
+  /** Stands for all clients where a broker id is expected. */
+  public static final int CLIENT = 0;
 
   /** The link between two brokers, whoever opened the connection. */
   record Link(int low, int high) {
@@ -34,7 +37,11 @@ final class BrokerLinks implements AutoCloseable {
     }
   }
 
-  private record Connection(Link link, Socket near, Socket far) {
+  private record Connection(Direction opened, Socket near, Socket far) {
+    Link link() {
+      return Link.of(opened.from(), opened.to());
+    }
+
     void close() {
       closeQuietly(near);
       closeQuietly(far);
@@ -44,13 +51,14 @@ final class BrokerLinks implements AutoCloseable {
   private final List<ServerSocket> listeners = new ArrayList<>();
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final Set<Link> cut = ConcurrentHashMap.newKeySet();
+  private final HeldLinks held = new HeldLinks();
   private final RequestFaults faults = new RequestFaults();
   private final AtomicInteger changes = new AtomicInteger();
 
   /**
    * @param ports where brokers 1 to n listen
    */
-  BrokerLinks(List<Integer> ports) {
+  public BrokerLinks(List<Integer> ports) {
     try {
       for (int port : ports) {
         var listener = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
@@ -70,7 +78,7 @@ final class BrokerLinks implements AutoCloseable {
   }
 
   /** The address that broker {@code id} has to tell. */
-  String address(int id) {
+  public String address(int id) {
     return "127.0.0.1:" + listeners.get(id - 1).getLocalPort();
   }
 
@@ -79,6 +87,22 @@ final class BrokerLinks implements AutoCloseable {
     cut.add(link);
     changes.incrementAndGet();
     connections.stream().filter(each -> each.link().equals(link)).forEach(Connection::close);
+  }
+
+  /** Holds back what {@code from} sends to {@code to}. Their connections stay open. */
+  public void hold(int from, int to) {
+    held.hold(new Direction(from, to));
+  }
+
+  /** Ends a {@link #hold}; the data that was held back is delivered. */
+  public void release(int from, int to) {
+    held.release(new Direction(from, to));
+  }
+
+  /** Closes the connections that {@code from} has opened to {@code to}; held data is lost. */
+  public void disconnect(int from, int to) {
+    var opened = new Direction(from, to);
+    connections.stream().filter(each -> each.opened().equals(opened)).forEach(Connection::close);
   }
 
   Set<Link> cutLinks() {
@@ -90,7 +114,9 @@ final class BrokerLinks implements AutoCloseable {
     return changes.get();
   }
 
-  void mend() {
+  /** Ends all faults. */
+  public void mend() {
+    held.releaseAll();
     changes.addAndGet(cut.size());
     cut.clear();
     faults.clear();
@@ -129,21 +155,27 @@ final class BrokerLinks implements AutoCloseable {
       }
       far = new Socket(InetAddress.getLoopbackAddress(), port);
       far.setTcpNoDelay(true);
-      var connection = new Connection(Link.of(from, to), near, far);
+      var connection = new Connection(new Direction(from, to), near, far);
       connections.add(connection);
       if (cut.contains(connection.link())) { // asked last, or a cut could miss the connection
         connections.remove(connection);
         connection.close();
         return;
       }
+      held.awaitRelease(connection.opened());
+      InputStream requests = held.gate(in, connection.opened());
+      InputStream responses = held.gate(far.getInputStream(), connection.opened().reversed());
       if (from == CLIENT) {
-        relay(connection, in, length, apiKey);
+        var relay = new ClientRelay(faults, near, far);
+        run("answers", () -> untilItEnds(connection, () -> relay.passAnswers(responses)));
+        untilItEnds(
+            connection, () -> relay.passRequests(new DataInputStream(requests), length, apiKey));
       } else {
-        run("answers", () -> pump(connection, connection.far(), near));
+        run("answers", () -> pump(connection, responses, near));
         var out = new DataOutputStream(far.getOutputStream());
         out.writeInt(length);
         out.write(start, 0, read);
-        pump(connection, near, far);
+        pump(connection, requests, far);
       }
     } catch (IOException e) {
       closeQuietly(near);
@@ -153,12 +185,6 @@ final class BrokerLinks implements AutoCloseable {
 
   private static int apiKey(byte[] start) {
     return (start[0] & 0xff) << 8 | (start[1] & 0xff);
-  }
-
-  private void relay(Connection connection, DataInputStream in, int length, int apiKey) {
-    var relay = new ClientRelay(faults, connection.near(), connection.far());
-    run("answers", () -> untilItEnds(connection, relay::passAnswers));
-    untilItEnds(connection, () -> relay.passRequests(in, length, apiKey));
   }
 
   private interface Relaying {
@@ -176,8 +202,8 @@ final class BrokerLinks implements AutoCloseable {
     }
   }
 
-  private void pump(Connection connection, Socket source, Socket target) {
-    untilItEnds(connection, () -> source.getInputStream().transferTo(target.getOutputStream()));
+  private void pump(Connection connection, InputStream source, Socket target) {
+    untilItEnds(connection, () -> source.transferTo(target.getOutputStream()));
   }
 
   private static void closeQuietly(Socket socket) {
@@ -198,5 +224,6 @@ final class BrokerLinks implements AutoCloseable {
       }
     }
     connections.forEach(Connection::close);
+    held.releaseAll();
   }
 }

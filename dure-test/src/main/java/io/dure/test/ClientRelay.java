@@ -130,8 +130,8 @@ final class ClientRelay {
   }
 
   /** Returns when the broker has closed the connection. */
-  void passAnswers() throws IOException {
-    var in = new DataInputStream(broker.getInputStream());
+  void passAnswers(InputStream fromBroker) throws IOException {
+    var in = new DataInputStream(fromBroker);
     var out = new DataOutputStream(client.getOutputStream());
     byte[] buffer = new byte[BUFFER_BYTES];
     try {
