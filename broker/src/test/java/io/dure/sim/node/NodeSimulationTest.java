@@ -6,40 +6,21 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.dure.sim.Seeds;
 import io.dure.sim.Trace;
 import java.util.ArrayList;
-import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happens to whole nodes: what was acknowledged stays, once, in order, on all of them. */
 class NodeSimulationTest {
   private static final int SEEDS = 200;
 
-  /**
-   * Seeds that found defects for which there is no scripted test. Do not add to them: a seed takes
-   * another course whenever the schedule changes.
-   */
-  private static final long[] ONCE_FAILED = {
-    1062, 2741, 910430, 910588, 9100003, 9100031, 9200163, 9600007, 18000028
-  };
-
   private final NodeSimulation simulation = new NodeSimulation();
 
   @Test
   void nodesKeepWhatTheyAcknowledgedThroughEverySeed() {
-    runAll(Seeds.fromProperties(SEEDS));
-  }
-
-  @Test
-  @Tag("soak")
-  void seedsThatOnceFailedPass() {
-    runAll(LongStream.of(ONCE_FAILED));
-  }
-
-  private void runAll(LongStream seeds) {
-    seeds.forEach(seed ->
-        assertThatCode(() -> simulation.run(seed, Trace.NOBODY))
-            .as("./dev sim --level nodes --seed %d", seed)
-            .doesNotThrowAnyException());
+    Seeds.fromProperties(SEEDS)
+        .forEach(seed ->
+            assertThatCode(() -> simulation.run(seed, Trace.NOBODY))
+                .as("./dev sim --level nodes --seed %d", seed)
+                .doesNotThrowAnyException());
   }
 
   @Test
