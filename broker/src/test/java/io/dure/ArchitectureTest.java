@@ -91,7 +91,8 @@ class ArchitectureTest {
               "replica",
               "telemetry"));
 
-  private static final Pattern TEST_CLASSES = Pattern.compile(".*/(test|test-classes|dure-test)/.*");
+  private static final Pattern TEST_CLASSES =
+      Pattern.compile(".*/(test|test-classes|dure-test)/.*");
 
   private static final JavaClasses DURE =
       new ClassFileImporter()

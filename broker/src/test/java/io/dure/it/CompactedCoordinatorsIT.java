@@ -27,6 +27,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that coordinators keep their state after most of their log was compacted and they were
  * killed: offsets and generations of groups, transactional ids, and an open transaction.
  */
+@Tag("soak")
 class CompactedCoordinatorsIT {
   private static final String OFFSETS = "__consumer_offsets";
   private static final String TRANSACTIONS = "__transaction_state";

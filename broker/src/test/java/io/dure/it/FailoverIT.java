@@ -31,6 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests what clients see when broker processes are killed. Time limits are long, as the machine may
  * be busy.
  */
+@Tag("soak")
 class FailoverIT {
   private static final String TOPIC = "orders";
   private static final Duration SETTLED = Duration.ofMillis(700);

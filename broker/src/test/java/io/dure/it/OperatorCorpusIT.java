@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * and checks the results that the case states. {@code -Dcorpus=REGEX} selects cases by name.
  */
 @Timeout(300)
+@Tag("soak")
 class OperatorCorpusIT {
   private static final Path CORPUS = Path.of("src/test/resources/operator-corpus");
   private static final Pattern CONNECT =

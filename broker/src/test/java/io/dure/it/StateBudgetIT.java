@@ -40,6 +40,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A broker with a heap of 256 MB is offered ten times the state that each of its shares holds. It
  * rejects the excess, another client continues, and it restarts after kill -9.
  */
+@Tag("soak")
 class StateBudgetIT {
   private static final int PARTITIONS = 100;
   private static final int IN_FLIGHT = 20;

@@ -19,12 +19,14 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clusters that are configured with Kafka's {@code controller.quorum.voters}, all on one host. */
 @Timeout(300)
+@Tag("soak")
 class VoterListIT {
   private static final String TOPIC = "orders";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
